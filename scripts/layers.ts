@@ -27,9 +27,9 @@ const node: Layers = [
   "metrics",
   ["backups", "launch.ts"],
   "node.ts",
-  "maintenance.ts",
+  "internal-maintenance.ts",
   ["internal.ts", "internal-backups.ts"],
-  "host.ts",
+  "internal-host.ts",
   "index.ts",
   "testing",
 ];
@@ -160,7 +160,7 @@ const state: Layers = [
   ["helpers", "migrations"],
   "core",
   ["object-store", "swarm"],
-  ["calls.ts", "internal.ts", "schema.ts", "turns.ts"],
+  ["calls.ts", "internal.ts", "schema.ts"],
   "index.ts",
 ];
 

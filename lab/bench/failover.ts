@@ -6,7 +6,7 @@ import {
   STANDBY_EVERY_LABEL,
   STANDBY_FAILOVER_LABEL,
   STANDBY_MAX_PAUSE_LABEL,
-} from "@waggle/swarm-state";
+} from "@waggle/swarm-state/internal";
 import { findPostgres, type Host, loadPostgresImage, missingForHosts } from "@waggle/test-hosts";
 import { installNode } from "./built-node.ts";
 import { type PartOptions, type Report, row, seconds, summary, textRow } from "./figures.ts";

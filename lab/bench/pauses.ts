@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { StackServiceJson, StackSpecJson } from "@waggle/client";
 import { BASELINE, HostSwarm, waitUntil } from "@waggle/local-swarm/testing";
-import { STANDBY_EVERY_LABEL, STANDBY_KEEP_LABEL } from "@waggle/swarm-state";
+import { STANDBY_EVERY_LABEL, STANDBY_KEEP_LABEL } from "@waggle/swarm-state/internal";
 import { loadPostgresImage } from "@waggle/test-hosts";
 import { installBaseline, installNode } from "./built-node.ts";
 import { type PartOptions, type Report, row } from "./figures.ts";

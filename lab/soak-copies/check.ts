@@ -1,6 +1,6 @@
 import { type HostSwarm, waitUntil } from "@waggle/local-swarm/testing";
 import { messageOf } from "@waggle/node/internal";
-import { STANDBY_EVERY_LABEL } from "@waggle/swarm-state";
+import { STANDBY_EVERY_LABEL } from "@waggle/swarm-state/internal";
 import { median } from "../bench/figures.ts";
 import { takeCopy } from "../support/stores.ts";
 import { type Database, recover, volumesOf } from "./databases.ts";

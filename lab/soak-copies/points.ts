@@ -1,7 +1,7 @@
 import { type HostSwarm, waitUntil } from "@waggle/local-swarm/testing";
 import { messageOf } from "@waggle/node/internal";
 import type { Random } from "@waggle/simkit";
-import { STANDBY_EVERY_LABEL, STANDBY_KEEP_LABEL } from "@waggle/swarm-state";
+import { STANDBY_EVERY_LABEL, STANDBY_KEEP_LABEL } from "@waggle/swarm-state/internal";
 import { type Database, recover, volumesOf } from "./databases.ts";
 import { startWriter, TRAVEL_MS } from "./writer.ts";
 

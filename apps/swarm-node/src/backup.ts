@@ -7,18 +7,16 @@ import { writeFileAtomically } from "@waggle/client/internal";
 import { systemDisk } from "@waggle/node/internal";
 import {
   backUpAll,
+  type BackUpAllOptions,
   checkFile,
   createKey,
   describeRestore,
   recordBackup,
-} from "@waggle/node/internal/backups";
-import {
-  type BackUpAllOptions,
-  type SwarmRestoreResult,
   restoreSwarm,
+  type SwarmRestoreResult,
   writePrivate,
 } from "@waggle/node/internal/backups";
-import { formatUnlockKey, parseUnlockKey } from "@waggle/node/maintenance";
+import { formatUnlockKey, parseUnlockKey } from "@waggle/node/internal/maintenance";
 import { type BucketOptions, downloadBackup } from "./bucket.ts";
 import { messageOf, refusal, unavailable } from "./errors.ts";
 import { openArchive, saveArchive } from "./io/archives.ts";

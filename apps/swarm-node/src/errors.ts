@@ -1,4 +1,4 @@
-import { NodeError } from "@waggle/node/host";
+import { NodeError } from "@waggle/node/internal/host";
 
 export { codeOf, messageOf } from "@waggle/node/internal";
 

@@ -32,12 +32,12 @@ it("a client command loads no code of a node", () => {
     "@waggle/client",
     "@waggle/client/internal",
     "@waggle/client/internal/images",
-    "@waggle/node/host",
+    "@waggle/node/internal/host",
     "@waggle/node/internal",
     "commander",
     "string-width",
   ]);
-  expect(packagesOf("packages/node/src/host.ts")).toEqual(["zod"]);
+  expect(packagesOf("packages/node/src/internal-host.ts")).toEqual(["zod"]);
   expect(packagesOf("packages/node/src/internal.ts")).toEqual([]);
 });
 

@@ -6,7 +6,7 @@ import {
   STANDBY_EVERY_LABEL,
   STANDBY_KEEP_LABEL,
   STANDBY_MAX_PAUSE_LABEL,
-} from "@waggle/swarm-state";
+} from "@waggle/swarm-state/internal";
 import { loadPostgresImage } from "@waggle/test-hosts";
 import { volumeFolder } from "../../support/stores.ts";
 import { installNode } from "../built-node.ts";

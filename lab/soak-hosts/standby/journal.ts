@@ -6,7 +6,7 @@ import {
   STANDBY_EVERY_LABEL,
   STANDBY_KEEP_LABEL,
   STANDBY_MAX_PAUSE_LABEL,
-} from "@waggle/swarm-state";
+} from "@waggle/swarm-state/internal";
 import type { Host } from "@waggle/test-hosts";
 import { readProc } from "../../support/processes.ts";
 import { STORE_PREFIX, takeCopy, volumeFolder } from "../../support/stores.ts";

@@ -6,7 +6,6 @@
 export {
   callEndpoint,
   type Endpoint,
-  type EndpointInput,
   type EndpointOptions,
   formatPath,
   type Json,

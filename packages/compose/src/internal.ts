@@ -3,5 +3,4 @@
  * @packageDocumentation
  */
 export { describeRemark } from "./traefik/override.ts";
-export type { Remark } from "./traefik/settings.ts";
-export { type TraefikOverride, translateTraefik } from "./traefik/translate.ts";
+export { translateTraefik } from "./traefik/translate.ts";

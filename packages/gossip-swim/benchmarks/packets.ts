@@ -9,7 +9,8 @@
 import { fork, type ChildProcess } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { createKeyRing, createSwimSockets, startSwimMember } from "@waggle/gossip-swim/node";
+import { createKeyRing, startSwimMember } from "@waggle/gossip-swim/node";
+import { createSwimSockets } from "../src/node/sockets.ts";
 import { encodeMessage } from "../src/codec/message/encode-message.ts";
 import { sealPacket } from "../src/security/packet.ts";
 import { createSecurity } from "../src/security/security.ts";

@@ -11,20 +11,14 @@ export { profileConfig } from "./options.ts";
 export type { Address, Seed } from "./address.ts";
 export type {
   AckMessage,
-  AliveMessage,
   Announcement,
-  DeadMessage,
   ErrorMessage,
   ExtensionMessage,
-  IndirectPingMessage,
-  NackMessage,
-  PacketMessage,
   PingMessage,
   PingSource,
   PushPullMessage,
   StateEntry,
   StreamMessage,
-  SuspectMessage,
   UserMessage,
 } from "./codec/wire-messages.ts";
 export type { Effect, StreamId, Timer } from "./core/effects.ts";

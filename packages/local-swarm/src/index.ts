@@ -4,7 +4,7 @@ import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { type Client, createClient } from "@waggle/client";
 import { waitFor } from "@waggle/client/internal";
-import { NodeError } from "@waggle/node/host";
+import { NodeError } from "@waggle/node/internal/host";
 import { messageOf } from "@waggle/node/internal";
 
 const START_TIMEOUT_MS = 60_000;

@@ -16,7 +16,7 @@ export { describeRestore } from "./backups/describe.ts";
 export { exportVolume } from "./backups/export.ts";
 export { checkFile, createKey, writePrivate } from "./backups/files.ts";
 export { RESTORE_TIMEOUT_MS, type RestoreSwarmOptions } from "./backups/options.ts";
-export { readVolumeOfBackup, type VolumeOfBackup } from "./backups/read-volume.ts";
+export { readVolumeOfBackup } from "./backups/read-volume.ts";
 export { recordBackup } from "./backups/record.ts";
 export { type SwarmRestoreResult, restoreSwarm } from "./backups/restore.ts";
 export { backUpAll, type BackUpAllOptions } from "./backups/save.ts";

@@ -15,16 +15,7 @@ export {
   PRIORITY_MAX,
   READS_WAITING_MAX,
 } from "./limits.ts";
-export {
-  BYTES_PER_APPEND_MAX_DEFAULT,
-  COMMITTED_BYTES_PER_READY_MAX_DEFAULT,
-  ELECTION_TICKS_DEFAULT,
-  HEARTBEAT_TICKS_DEFAULT,
-  INFLIGHT_APPENDS_MAX_DEFAULT,
-  INFLIGHT_BYTES_MAX_DEFAULT,
-  type RaftOptions,
-  UNCOMMITTED_BYTES_MAX_DEFAULT,
-} from "./options.ts";
+export type { RaftOptions } from "./options.ts";
 export type {
   RaftErrorCode,
   RaftErrorDetails,

@@ -29,4 +29,3 @@ export type {
 } from "./types.ts";
 
 export { createRelay } from "./control/controller.ts";
-export { LATENCY_BOUNDS_MS } from "./http-types.ts";

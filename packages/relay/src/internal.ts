@@ -3,3 +3,4 @@
  * @packageDocumentation
  */
 export { memoryBytes } from "./memory.ts";
+export { LATENCY_BOUNDS_MS } from "./http-types.ts";

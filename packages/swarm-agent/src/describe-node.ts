@@ -1,6 +1,5 @@
-import { ENGINE_PLATFORM_FEATURE } from "@waggle/swarm-state";
 import type { GenericResource, Labels, NodeDescription } from "@waggle/swarm-state";
-import { limitConditions } from "@waggle/swarm-state/internal";
+import { ENGINE_PLATFORM_FEATURE, limitConditions } from "@waggle/swarm-state/internal";
 import type { Executor, ExecutorDescription } from "./executor.ts";
 
 type LastDescriptions = Map<string, ExecutorDescription>;

@@ -1,5 +1,5 @@
 export { createAgent } from "./agent.ts";
-export { type AgentClock, createSystemClock } from "./clock.ts";
+export type { AgentClock } from "./clock.ts";
 export { removeAgentMemory } from "./dependencies/memory-files.ts";
 export { AgentError, ExecutorError, isAgentError, isExecutorError } from "./errors.ts";
 

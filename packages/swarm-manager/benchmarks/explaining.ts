@@ -1,7 +1,8 @@
 import { setTimeout } from "node:timers/promises";
 import { createControlApi } from "@waggle/swarm-manager";
 import type { ProposedChange } from "@waggle/swarm-manager";
-import { defaultTaskSpec, NO_RESOURCES } from "@waggle/swarm-state";
+import { defaultTaskSpec } from "@waggle/swarm-state";
+import { NO_RESOURCES } from "@waggle/swarm-state/internal";
 import { clock, newId, PlanningSwarm } from "./planning-swarm.ts";
 import { processorMs, watchEventLoop } from "./processor-time.ts";
 

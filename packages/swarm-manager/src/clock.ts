@@ -1,4 +1,4 @@
-import { TimeSlicer } from "@waggle/swarm-state/turns";
+import { TimeSlicer } from "@waggle/swarm-state/internal";
 import { TIME_SLICE_MS } from "./limits.ts";
 
 /** A source of time: the system clock in production, a simulated one in tests. */

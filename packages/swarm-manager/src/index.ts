@@ -28,8 +28,6 @@ export { createNodeAddressPlanner } from "./planner/node-addresses.ts";
 export { createPlanners } from "./planner/create-planners.ts";
 export { createScheduler } from "./planner/scheduler/scheduler.ts";
 export { createReaper } from "./planner/reaper.ts";
-export { isTaskDirty } from "./planner/dirty-tasks.ts";
-export { type Constraint, parseConstraint } from "./planner/constraints.ts";
 export type {
   ChangedIds,
   Plan,
@@ -65,7 +63,6 @@ export type {
 } from "./features/https/api.ts";
 export type { AcmeAccess, AcmePort, IssuerPort } from "./ports/issuer.ts";
 export type { RouteCertificate, RouteReads, RouteView } from "./features/routes/api.ts";
-export { type OwnCertificate } from "./rules/routes/sites.ts";
 export { createManager, type Manager } from "./manager/manager.ts";
 export type { FailingWork } from "./loop/reconcilers.ts";
 export type { EndReason, ManagerOptions } from "./manager/options.ts";
@@ -84,12 +81,7 @@ export type { RootRequest } from "./authority/root-rotation.ts";
 export type { Joiner, JoinService } from "./membership/join-service.ts";
 export { createLocalRaft } from "./manager/local-raft.ts";
 export type { ManagerChannels } from "./ports/manager-channels.ts";
-export {
-  createPeerDirectory,
-  type KnownManager,
-  type PeerDirectory,
-  type PeerDirectoryOptions,
-} from "./membership/peer-directory.ts";
+export type { KnownManager, PeerDirectory } from "./membership/peer-directory.ts";
 export type { RaftPort, RaftPortEvent, RaftPortStatus } from "./ports/raft.ts";
 export type {
   Concern,
@@ -122,10 +114,8 @@ export { initialiseCluster } from "./membership/initialise-cluster.ts";
 export type { InitialiseClusterOptions } from "./membership/initialise-cluster.ts";
 export { type NewClusterSettings } from "./control/validate/cluster.ts";
 export { addNode, setManagerMembership, withdrawNode } from "./membership/joining.ts";
-export { recoverCluster } from "./recovery/recover-cluster.ts";
 export { createRoleReconciler } from "./membership/role-reconciler.ts";
 export type { RoleReconciler, RoleReconcilerOptions } from "./membership/role-reconciler.ts";
-export { PROCESS_IMAGE } from "@waggle/swarm-state";
 export { createDispatcher } from "./dispatcher/dispatcher.ts";
 export type { Dispatcher, DispatcherOptions } from "./dispatcher/dispatcher.ts";
 export type { SessionChannel, SessionPeer } from "./dispatcher/session-channel.ts";
@@ -152,7 +142,7 @@ export type {
 } from "./ports/gossip.ts";
 export { createNodeMonitor } from "./liveness/node-monitor.ts";
 export type { NodeMonitor, NodeMonitorOptions } from "./liveness/node-monitor.ts";
-export { LIVENESS_DEFAULTS, type LivenessOptions } from "./liveness/options.ts";
+export type { LivenessOptions } from "./liveness/options.ts";
 
 export type {
   ChangePreview,
@@ -164,7 +154,6 @@ export type {
   ProposedChange,
 } from "./explain/explanation.ts";
 export type { NamedObject } from "./rules/format.ts";
-export { restoreCluster, type RestoreClusterOptions } from "./recovery/restore-cluster.ts";
 export type {
   DeployRequest,
   StackChange,
@@ -177,7 +166,6 @@ export type {
   StackView,
   StackWrites,
 } from "./features/stacks/api.ts";
-export { type RevisionChange } from "./features/stacks/revision-changes.ts";
 export type {
   VolumeCopyView,
   HistoryEntry,

@@ -1,42 +1,7 @@
 export { isStoreError, StoreError } from "./core/errors.ts";
 export type { StoreErrorCode } from "./core/errors.ts";
-export {
-  OBJECT_BYTES_MAX,
-  SNAPSHOT_CHUNK_BYTES_MAX,
-  SNAPSHOT_OBJECTS_MAX,
-  TRANSACTION_BYTES_MAX,
-  TRANSACTION_CHANGES_MAX,
-  TRANSACTIONS_IN_FLIGHT_MAX,
-} from "./core/limits.ts";
 export type { StateHash } from "./core/state-hash.ts";
-export {
-  DEFAULT_ADDRESS_POOL,
-  DEFAULT_CLUSTER_NAME,
-  DEFAULT_NODE_CERTIFICATE_MS,
-  DEFAULT_NODE_DOWN_MS,
-  DEFAULT_NODE_RESTART_MS,
-  DEFAULT_RAFT_SNAPSHOT_INTERVAL_ENTRIES,
-  DEFAULT_RAFT_TRAILING_ENTRIES,
-  DEFAULT_RESTART_POLICY,
-  DEFAULT_STOP_GRACE_PERIOD_MS,
-  DEFAULT_STOP_SIGNAL,
-  DEFAULT_TASK_HISTORY_LIMIT,
-  DEFAULT_UPDATE_CONFIG,
-  defaultClusterSpec,
-  defaultServiceSpec,
-  defaultTaskSpec,
-  NO_RESOURCES,
-} from "./swarm/defaults.ts";
-export {
-  FORKS_MAX,
-  IN_FLIGHT_BYTES_MAX,
-  SESSION_ITEMS_MAX,
-  SESSION_MESSAGE_BYTES_MAX,
-  WATCH_EVENTS_MAX,
-} from "./swarm/limits.ts";
-export type { HostPath } from "./swarm/mounts/host-paths.ts";
-export { PIN_VOLUMES_LABEL, SHARE_VOLUMES_LABEL } from "./swarm/mounts/local-volumes.ts";
-export type { VolumeUser } from "./swarm/mounts/local-volumes.ts";
+export { defaultClusterSpec, defaultServiceSpec, defaultTaskSpec } from "./swarm/defaults.ts";
 export type { Alerts, OpenAlert } from "./swarm/objects/alerts.ts";
 export type { Artifact, BlobReference } from "./swarm/objects/artifact.ts";
 export type { AttachedContainer, Attachment } from "./swarm/objects/attachment.ts";
@@ -67,7 +32,6 @@ export type {
   CertificateProblem,
   KeyedCertificate,
 } from "./swarm/objects/certificate.ts";
-export { CLIENT_ADDRESS_LABEL } from "./swarm/objects/client-address.ts";
 export type { AddressPool, Cluster, ClusterSpec, LastBackup } from "./swarm/objects/cluster.ts";
 export type {
   ContainerSpec,
@@ -80,14 +44,10 @@ export type {
   ResourceLimit,
 } from "./swarm/objects/container-spec.ts";
 export type { DataOrigin, SetAsideData } from "./swarm/objects/data-origin.ts";
-export { ENGINE_PLATFORM_FEATURE } from "./swarm/objects/engine-platform.ts";
-export { executorFor, type ExecutorName, PROCESS_IMAGE } from "./swarm/objects/executors.ts";
-export { STANDBY_FAILOVER_LABEL, STANDBY_MAX_AGE_LABEL } from "./swarm/objects/failover.ts";
 export type { AutomaticFailover, VolumeLease, VolumeOutage } from "./swarm/objects/failover.ts";
-export { isObjectId, type Labels } from "./swarm/objects/fields.ts";
+export type { Labels } from "./swarm/objects/fields.ts";
 export type { Config, FileContent, Secret } from "./swarm/objects/file-content.ts";
 export type { GenericResource } from "./swarm/objects/generic-resource.ts";
-export { HOST_ACCESS_FEATURE } from "./swarm/objects/host-access.ts";
 export type { AcmeAccount, Issuers } from "./swarm/objects/issuers.ts";
 export type { Annotations, ObjectMeta } from "./swarm/objects/meta.ts";
 export type { Mount } from "./swarm/objects/mount.ts";
@@ -95,7 +55,6 @@ export type { NetworkAddress } from "./swarm/objects/network-address.ts";
 export type { Network, NetworkSpec } from "./swarm/objects/network.ts";
 export type { NodeCondition, NodeConditionKind } from "./swarm/objects/node-condition.ts";
 export type { NodeVolume, NodeVolumes } from "./swarm/objects/node-volumes.ts";
-export { hostnameOf, SERVE_ROUTES_LABEL } from "./swarm/objects/node.ts";
 export type {
   Availability,
   EnginePlugin,
@@ -125,17 +84,13 @@ export type {
   Shrink,
   UncheckedBackup,
 } from "./swarm/objects/offsite.ts";
-export type { ProcessFeature } from "./swarm/objects/process-features.ts";
 export type {
   Revision,
   RevisionSpec,
   StackDependency,
   StackService,
 } from "./swarm/objects/revision.ts";
-export type { LabelledRoutes, RouteSpec } from "./swarm/objects/route-labels.ts";
-export { ROUTE_LABEL, routesOf } from "./swarm/objects/route.ts";
 export type { Route, RouteSecret, TrustedProxies } from "./swarm/objects/route.ts";
-export { SCHEDULE_LABEL } from "./swarm/objects/schedule.ts";
 export type {
   JobRun,
   Schedule,
@@ -168,11 +123,6 @@ export type {
   ServiceProgress,
   Stack,
 } from "./swarm/objects/stack.ts";
-export {
-  STANDBY_EVERY_LABEL,
-  STANDBY_KEEP_LABEL,
-  STANDBY_MAX_PAUSE_LABEL,
-} from "./swarm/objects/standby.ts";
 export type {
   RetiredCopyStore,
   StandbyCopy,
@@ -193,13 +143,7 @@ export type {
   RestartPolicy,
   TaskSpec,
 } from "./swarm/objects/task-spec.ts";
-export {
-  hasEnded,
-  replicaNumber,
-  TASK_STATES,
-  taskName,
-  taskStateRank,
-} from "./swarm/objects/task.ts";
+export { hasEnded, TASK_STATES } from "./swarm/objects/task.ts";
 export type {
   ContainerStatus,
   DesiredState,
@@ -250,7 +194,6 @@ export type {
   TerminalSize,
 } from "./swarm/ports/task-access.ts";
 export type { TaskUsage, UsagePoint } from "./swarm/ports/task-usage.ts";
-export { VOLUMES_FEATURE } from "./swarm/ports/volume-access.ts";
 export type { VolumeAccess, VolumeFacts, VolumeWriteOptions } from "./swarm/ports/volume-access.ts";
 export type {
   CopiedVolume,
@@ -297,7 +240,6 @@ export {
   encodeAgentMessage,
   encodeDispatcherMessage,
 } from "./swarm/session/codec.ts";
-export { dependencyKey } from "./swarm/session/dependencies.ts";
 export type {
   Dependency,
   MemberState,
@@ -329,13 +271,6 @@ export type { Trust } from "./swarm/session/trust.ts";
 export { createSwarmStore } from "./swarm/store/create-store.ts";
 export { createLocalProposer } from "./swarm/store/local-proposer.ts";
 export type { LocalProposer, LocalProposerOptions } from "./swarm/store/local-proposer.ts";
-export {
-  certificateOf,
-  clusterOf,
-  findArtifact,
-  issuersOf,
-  volumeNamed,
-} from "./swarm/store/lookups.ts";
 export type { SwarmStoreOptions } from "./swarm/store/options.ts";
 export type {
   Change,
@@ -347,19 +282,8 @@ export type {
   UserAction,
   View,
 } from "./swarm/store/store.ts";
-export type { HostRouteSearch } from "./swarm/store/subnet-lookups.ts";
 export type { AnnotationSearch } from "./swarm/store/tables/annotation-index.ts";
-export {
-  addressKey,
-  type IndexName,
-  jobKey,
-  portKey,
-  replicaKey,
-  STACK_LABEL,
-} from "./swarm/store/tables/index-keys.ts";
-export { textKeys } from "./swarm/store/tables/text-index.ts";
-export type { TarEntry } from "./swarm/tar/header.ts";
-export type { TarVisitor } from "./swarm/tar/scanner.ts";
+export type { IndexName } from "./swarm/store/tables/index-keys.ts";
 export type { TemplateNode, TemplateTask } from "./swarm/templates/context.ts";
 export { TemplateError, type TemplateErrorCode } from "./swarm/templates/errors.ts";
 export { checkFileTemplate, expandFileTemplate } from "./swarm/templates/file-templates.ts";

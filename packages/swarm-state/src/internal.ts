@@ -21,6 +21,7 @@ export {
   ACCUSERS_MAX,
   BUNDLE_BYTES_MAX,
   BUNDLE_FILES_MAX,
+  FORKS_MAX,
   HANDLED_SPANS_MAX,
   HOST_ROUTES_MAX,
   KEPT_RUNS_MAX,
@@ -30,10 +31,12 @@ export {
   OFFSITE_VOLUMES_MAX,
   OPEN_ALERTS_MAX,
   ROUTE_HOLD_MS_MAX,
+  SESSION_MESSAGE_BYTES_MAX,
   WAITING_MESSAGES_MAX,
 } from "./swarm/limits.ts";
 export {
   dataPathOf,
+  type HostPath,
   hostPathsOf,
   pathOfPin,
   pathsOverlap,
@@ -46,6 +49,9 @@ export {
   isVolumeName,
   localSourcesOf,
   localVolumesOf,
+  PIN_VOLUMES_LABEL,
+  SHARE_VOLUMES_LABEL,
+  type VolumeUser,
 } from "./swarm/mounts/local-volumes.ts";
 export { addressesOf, holdsAddresses } from "./swarm/objects/address-holders.ts";
 export { ALERTS_ID } from "./swarm/objects/alerts.ts";
@@ -61,7 +67,7 @@ export {
 } from "./swarm/objects/artifact.ts";
 export { signingRoot } from "./swarm/objects/authority.ts";
 export { BUNDLE_MEDIA_TYPE, bundlesOf } from "./swarm/objects/bundle.ts";
-export { directNetworkOf } from "./swarm/objects/client-address.ts";
+export { CLIENT_ADDRESS_LABEL, directNetworkOf } from "./swarm/objects/client-address.ts";
 export {
   COMPOSE_LABEL,
   followsCompose,
@@ -71,15 +77,26 @@ export {
   restartConditionOf,
 } from "./swarm/objects/compose-rules.ts";
 export { EXPLICIT_SIGTERM } from "./swarm/objects/container-spec.ts";
-export { platformFor } from "./swarm/objects/engine-platform.ts";
-export { imageRepository } from "./swarm/objects/executors.ts";
-export { needsHostAccess } from "./swarm/objects/host-access.ts";
+export { ENGINE_PLATFORM_FEATURE, platformFor } from "./swarm/objects/engine-platform.ts";
+export {
+  executorFor,
+  type ExecutorName,
+  imageRepository,
+  PROCESS_IMAGE,
+} from "./swarm/objects/executors.ts";
+export { HOST_ACCESS_FEATURE, needsHostAccess } from "./swarm/objects/host-access.ts";
 export { formatIpv4, macOf, parseIpv4 } from "./swarm/objects/ipv4.ts";
 export { formatIpv6, ipv6AddressOf, parseIpv6 } from "./swarm/objects/ipv6.ts";
 export { CREATE_SUBPATH_LABEL } from "./swarm/objects/mount.ts";
 export { conditionConcerns, limitConditions } from "./swarm/objects/node-condition.ts";
 export { isReportedVolume } from "./swarm/objects/node-volumes.ts";
-export { conditionsOf, offersOverlay, routePortsOf } from "./swarm/objects/node.ts";
+export {
+  conditionsOf,
+  hostnameOf,
+  offersOverlay,
+  routePortsOf,
+  SERVE_ROUTES_LABEL,
+} from "./swarm/objects/node.ts";
 export { OFFSITE_ID, offsiteSettingsSchema } from "./swarm/objects/offsite.ts";
 export {
   firstTerminalSize,
@@ -88,16 +105,26 @@ export {
   ONE_OFF_SIZE_LABEL,
 } from "./swarm/objects/one-off.ts";
 export { portRanges, portSpan } from "./swarm/objects/port-ranges.ts";
-export { processFeaturesOf, whyNoProcess } from "./swarm/objects/process-features.ts";
+export {
+  type ProcessFeature,
+  processFeaturesOf,
+  whyNoProcess,
+} from "./swarm/objects/process-features.ts";
 export { toStackService } from "./swarm/objects/revision.ts";
 export { routeChecksOf } from "./swarm/objects/route-checks.ts";
 export type { RouteCheck } from "./swarm/objects/route-checks.ts";
-export { isRouteLabel, readRouteLabels, renameRouteSecrets } from "./swarm/objects/route-labels.ts";
+export {
+  isRouteLabel,
+  readRouteLabels,
+  renameRouteSecrets,
+  type RouteSpec,
+} from "./swarm/objects/route-labels.ts";
 export {
   isProtected,
   isWildcard,
   needsCertificate,
   routedPortsOf,
+  routesOf,
   secretsOfRoute,
   wildcardOf,
 } from "./swarm/objects/route.ts";
@@ -105,7 +132,13 @@ export { isScaledToZero, openRunOf } from "./swarm/objects/service.ts";
 export { isStackPattern, matchesStack } from "./swarm/objects/stack-patterns.ts";
 export { deploymentSourceSchema } from "./swarm/objects/stack.ts";
 export { targetPortsOf } from "./swarm/objects/target-ports.ts";
-export { annotationsOf, shownDesiredState } from "./swarm/objects/task.ts";
+export {
+  annotationsOf,
+  replicaNumber,
+  shownDesiredState,
+  taskName,
+  taskStateRank,
+} from "./swarm/objects/task.ts";
 export { blockOf, type VolumeBlock, withBlock } from "./swarm/objects/volume-block.ts";
 export {
   createMove,
@@ -146,7 +179,7 @@ export {
   IDENTITY_IN_USE,
   RESTART_RECORDED,
 } from "./swarm/session/messages.ts";
-export { stateOfMember } from "./swarm/session/dependencies.ts";
+export { dependencyKey, stateOfMember } from "./swarm/session/dependencies.ts";
 export {
   hashItem,
   inBuckets,
@@ -157,16 +190,58 @@ export {
 export { lockRoute, unlockRoute } from "./swarm/session/route-lock.ts";
 export { isSameTrust } from "./swarm/session/trust.ts";
 export { isManagersTooOldError } from "./swarm/store/errors.ts";
-export { holdersOf, invitedUser, swarmStateVersion, userWithKey } from "./swarm/store/lookups.ts";
+export {
+  certificateOf,
+  clusterOf,
+  findArtifact,
+  holdersOf,
+  invitedUser,
+  issuersOf,
+  swarmStateVersion,
+  userWithKey,
+  volumeNamed,
+} from "./swarm/store/lookups.ts";
 export {
   findFullBlock,
   findHostRoute,
   findNetworkIn,
   hasNodeAddressIn,
 } from "./swarm/store/subnet-lookups.ts";
-export { mountedKey, storedKey } from "./swarm/store/tables/index-keys.ts";
-export { TAR_BLOCK_BYTES, tarChecksumOf } from "./swarm/tar/header.ts";
-export { validateArchiveStream } from "./swarm/tar/scanner.ts";
+export {
+  addressKey,
+  jobKey,
+  mountedKey,
+  portKey,
+  replicaKey,
+  STACK_LABEL,
+  storedKey,
+} from "./swarm/store/tables/index-keys.ts";
+export { TAR_BLOCK_BYTES, tarChecksumOf, type TarEntry } from "./swarm/tar/header.ts";
+export { type TarVisitor, validateArchiveStream } from "./swarm/tar/scanner.ts";
 export { isPaused, startsUnhealthy, taskReasonOf, wasInterrupted } from "./swarm/task-reason.ts";
 export type { QueuePosition, Reconciler } from "./swarm/work/reconciler.ts";
 export { type ReconcileFailure, WorkQueue } from "./swarm/work/work-queue.ts";
+export { type TimeSliceClock, TimeSlicer } from "./helpers/time-slicer.ts";
+export {
+  DEFAULT_ADDRESS_POOL,
+  DEFAULT_CLUSTER_NAME,
+  DEFAULT_NODE_CERTIFICATE_MS,
+  DEFAULT_NODE_DOWN_MS,
+  DEFAULT_NODE_RESTART_MS,
+  DEFAULT_RESTART_POLICY,
+  DEFAULT_STOP_GRACE_PERIOD_MS,
+  DEFAULT_STOP_SIGNAL,
+  DEFAULT_TASK_HISTORY_LIMIT,
+  DEFAULT_UPDATE_CONFIG,
+  NO_RESOURCES,
+} from "./swarm/defaults.ts";
+export { STANDBY_FAILOVER_LABEL, STANDBY_MAX_AGE_LABEL } from "./swarm/objects/failover.ts";
+export { isObjectId } from "./swarm/objects/fields.ts";
+export { SCHEDULE_LABEL } from "./swarm/objects/schedule.ts";
+export {
+  STANDBY_EVERY_LABEL,
+  STANDBY_KEEP_LABEL,
+  STANDBY_MAX_PAUSE_LABEL,
+} from "./swarm/objects/standby.ts";
+export { VOLUMES_FEATURE } from "./swarm/ports/volume-access.ts";
+export { textKeys } from "./swarm/store/tables/text-index.ts";

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { createLocalProposer, createSwarmStore, FORKS_MAX } from "../src/index.ts";
+import { createLocalProposer, createSwarmStore } from "../src/index.ts";
+import { FORKS_MAX } from "../src/swarm/limits.ts";
 import type { Node, ObjectDraft, View } from "../src/index.ts";
 
 const now = (): number => 1;

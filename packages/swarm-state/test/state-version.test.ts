@@ -1,11 +1,11 @@
 import { expect, onTestFinished, test } from "vitest";
 import {
-  clusterOf,
   createLocalProposer,
   createSwarmStore,
   isStoreError,
   STATE_VERSION,
 } from "../src/index.ts";
+import { clusterOf } from "../src/swarm/store/lookups.ts";
 import type { SwarmStore, Task, Transaction } from "../src/index.ts";
 import { swarmStateVersion } from "../src/internal.ts";
 import { KINDS } from "../src/swarm/objects/object.ts";

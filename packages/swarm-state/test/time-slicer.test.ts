@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type TimeSliceClock, TimeSlicer } from "../src/turns.ts";
+import { type TimeSliceClock, TimeSlicer } from "../src/helpers/time-slicer.ts";
 
 const TURN_MS = 6;
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { TarEntry } from "../src/index.ts";
+import type { TarEntry } from "../src/swarm/tar/header.ts";
 import { validateArchiveStream } from "../src/internal.ts";
 
 const END = "\0".repeat(1024);

@@ -15,14 +15,13 @@ export type {
 } from "./transport.ts";
 export type { Address } from "./address.ts";
 export type { TransportErrorCode, TransportErrorDetails } from "./errors.ts";
-export { resolveLimits, type TransportLimits } from "./options.ts";
+export type { TransportLimits } from "./options.ts";
 export type { BoundPort, ListenAndBindOptions } from "./listen-and-bind.ts";
 export type { Frame, FrameDecoder, FrameDecoderLimits } from "./framing/decode.ts";
 export { TransportError, isTransportError } from "./errors.ts";
 export { parseAddress } from "./parse-address.ts";
 export { formatAddress } from "./address.ts";
 export { listenAndBind } from "./listen-and-bind.ts";
-export { isProtocolName } from "./protocol-name.ts";
 export { FRAME_HEADER_BYTES, FrameKind, encodeFrame, writeFrameHeader } from "./framing/encode.ts";
 export { createFrameDecoder } from "./framing/decode.ts";
 export {

@@ -11,7 +11,7 @@ import { endpoints } from "@waggle/client/internal/endpoints";
 import { postTo } from "../data/endpoints.ts";
 import { getJson, post } from "../data/request.ts";
 import { count } from "../format.ts";
-import type { NodeRow, ServiceRow, StackRow } from "@waggle/node/dashboard";
+import type { NodeRow, ServiceRow, StackRow } from "@waggle/node/internal/dashboard";
 import { type Difference, differences } from "./differences.tsx";
 
 /** A user action with a preview and a confirmation step. */

@@ -1,6 +1,6 @@
 // Decides which controls the page shows. The manager still authorizes each request.
 import { type Signal, signal } from "@preact/signals";
-import type { LiveMessage } from "@waggle/node/dashboard";
+import type { LiveMessage } from "@waggle/node/internal/dashboard";
 
 type Hello = Extract<LiveMessage, { type: "hello" }>;
 

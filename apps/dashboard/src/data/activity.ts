@@ -1,5 +1,5 @@
 import { signal } from "@preact/signals";
-import type { ChangeRow } from "@waggle/node/dashboard";
+import type { ChangeRow } from "@waggle/node/internal/dashboard";
 import { ACTIVITY_MAX, TASK_ACTIVITY_MAX } from "../limits.ts";
 
 /**

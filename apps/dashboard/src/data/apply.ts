@@ -1,7 +1,7 @@
 // Applies the messages of the manager to the state in `swarm.ts`.
 import { shortenImages } from "@waggle/client/internal/images";
 import { animateMove } from "../parts/animate-move.ts";
-import type { NodeRow, Rows, TaskRow } from "@waggle/node/dashboard";
+import type { NodeRow, Rows, TaskRow } from "@waggle/node/internal/dashboard";
 import { announcement, report } from "./activity.ts";
 import { assignColour, forgetColour } from "./colours.ts";
 import {

@@ -1,7 +1,7 @@
 import { batch, signal } from "@preact/signals";
-import { pageEndpoints } from "@waggle/node/internal/dashboard";
+import { pageEndpoints } from "@waggle/node/internal/dashboard-endpoints";
 import { LEADERLESS_MS_MAX, SILENCE_MS_MAX } from "../limits.ts";
-import type { LiveMessage } from "@waggle/node/dashboard";
+import type { LiveMessage } from "@waggle/node/internal/dashboard";
 import { token } from "../router.ts";
 import { caller } from "./access.ts";
 import { addChanges } from "./activity.ts";

@@ -1,5 +1,5 @@
-import { pageEndpoints } from "@waggle/node/internal/dashboard";
-import type { Proof, Server } from "@waggle/node/dashboard";
+import { pageEndpoints } from "@waggle/node/internal/dashboard-endpoints";
+import type { Proof, Server } from "@waggle/node/internal/dashboard";
 import { linkAt, token } from "../router.ts";
 import { pageUrl } from "./endpoints.ts";
 import { type OtherManager, otherManagers } from "./other-managers.ts";

@@ -1,6 +1,6 @@
 import { computed } from "@preact/signals";
 import type { StatusJson } from "@waggle/client";
-import type { ServiceRow, StackRow } from "@waggle/node/dashboard";
+import type { ServiceRow, StackRow } from "@waggle/node/internal/dashboard";
 import { compareNames, formatNumber } from "../format.ts";
 import { isCrashing, isJob, replicasOf, sortedServices, stacks, tasksByService } from "./swarm.ts";
 

@@ -1,4 +1,4 @@
-import type { NodeRow, Server } from "@waggle/node/dashboard";
+import type { NodeRow, Server } from "@waggle/node/internal/dashboard";
 
 export interface OtherManager extends Server {
   readonly origin: string;

@@ -2,7 +2,13 @@
 import { computed, signal } from "@preact/signals";
 import { compareNames } from "../format.ts";
 import { ENDED_TASKS_MAX } from "../limits.ts";
-import type { NodeRow, Server, ServiceRow, StackRow, TaskRow } from "@waggle/node/dashboard";
+import type {
+  NodeRow,
+  Server,
+  ServiceRow,
+  StackRow,
+  TaskRow,
+} from "@waggle/node/internal/dashboard";
 import { nowMs } from "./clock.ts";
 import { TaskGroups } from "./task-groups.ts";
 

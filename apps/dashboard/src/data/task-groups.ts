@@ -1,5 +1,5 @@
 import { type Signal, signal } from "@preact/signals";
-import type { TaskRow } from "@waggle/node/dashboard";
+import type { TaskRow } from "@waggle/node/internal/dashboard";
 
 interface Group {
   readonly tasks: Map<string, TaskRow>;

@@ -1,4 +1,4 @@
-import type { TaskRow } from "@waggle/node/dashboard";
+import type { TaskRow } from "@waggle/node/internal/dashboard";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import {
   endedByService,

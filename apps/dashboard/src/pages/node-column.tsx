@@ -5,7 +5,7 @@ import { count, formatBytes } from "../format.ts";
 import { LOW_DISK_SHARE } from "../limits.ts";
 import { Badge, Bar, Meter, Unknown } from "../parts/basics.tsx";
 import { NamedTiles, Squares } from "../parts/tiles.tsx";
-import type { NodeRow } from "@waggle/node/dashboard";
+import type { NodeRow } from "@waggle/node/internal/dashboard";
 
 interface NodeProps {
   readonly node: NodeRow;

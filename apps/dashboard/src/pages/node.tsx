@@ -17,7 +17,7 @@ import { Badge, PropertyList, NotFound, PageHead, Panel } from "../parts/basics.
 import { Explanation } from "../parts/explanation.tsx";
 import { TaskTable } from "../parts/task-table.tsx";
 import { useUsage } from "../parts/usage.tsx";
-import type { NodeRow } from "@waggle/node/dashboard";
+import type { NodeRow } from "@waggle/node/internal/dashboard";
 import { FreeDisk, LoadMeters } from "./node-column.tsx";
 
 export function NodePage({ id }: { readonly id: string }) {

@@ -1,6 +1,6 @@
 import type { ServiceJson } from "@waggle/client";
 import { shortenImages } from "@waggle/client/internal/images";
-import { pageEndpoints } from "@waggle/node/internal/dashboard";
+import { pageEndpoints } from "@waggle/node/internal/dashboard-endpoints";
 import { restart, rollBack, runNow, scale } from "../actions/actions.ts";
 import { ActionButton } from "../actions/dialog.tsx";
 import { mayDeploy } from "../data/access.ts";
@@ -38,7 +38,7 @@ import { Runs } from "../parts/schedules.tsx";
 import { portsOf } from "../parts/service-table.tsx";
 import { TaskTable } from "../parts/task-table.tsx";
 import { UsagePanel, useUsage } from "../parts/usage.tsx";
-import type { ServiceRow } from "@waggle/node/dashboard";
+import type { ServiceRow } from "@waggle/node/internal/dashboard";
 import { Versions } from "./versions.tsx";
 
 const TABS = { "": "Tasks", logs: "Logs", spec: "Spec", versions: "Versions" };

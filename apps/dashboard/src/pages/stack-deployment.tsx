@@ -1,6 +1,6 @@
 import { endpoints } from "@waggle/client/internal/endpoints";
 import { shortenImages } from "@waggle/client/internal/images";
-import type { StackRow } from "@waggle/node/dashboard";
+import type { StackRow } from "@waggle/node/internal/dashboard";
 import { apiUrl } from "../data/endpoints.ts";
 import { shortName } from "../data/swarm.ts";
 import { useJson } from "../data/use-json.ts";

@@ -1,6 +1,6 @@
 import { shortenImages } from "@waggle/client/internal/images";
-import type { RevisionDetails, RevisionRow, StackRow } from "@waggle/node/dashboard";
-import { pageEndpoints } from "@waggle/node/internal/dashboard";
+import type { RevisionDetails, RevisionRow, StackRow } from "@waggle/node/internal/dashboard";
+import { pageEndpoints } from "@waggle/node/internal/dashboard-endpoints";
 import { rollBackStack } from "../actions/actions.ts";
 import { ActionButton } from "../actions/dialog.tsx";
 import { mayDeploy } from "../data/access.ts";

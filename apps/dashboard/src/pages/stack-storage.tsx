@@ -1,8 +1,8 @@
 import type { PinnedVolumeJson } from "@waggle/client";
 import { endpoints } from "@waggle/client/internal/endpoints";
 import { sizeText } from "@waggle/client/internal/images";
-import type { Storage, UsedObject } from "@waggle/node/dashboard";
-import { pageEndpoints } from "@waggle/node/internal/dashboard";
+import type { Storage, UsedObject } from "@waggle/node/internal/dashboard";
+import { pageEndpoints } from "@waggle/node/internal/dashboard-endpoints";
 import { nowMs } from "../data/clock.ts";
 import { apiUrl, pageUrl } from "../data/endpoints.ts";
 import { nodeDisplayStatus, nodeName, nodes } from "../data/swarm.ts";

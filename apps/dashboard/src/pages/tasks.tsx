@@ -15,7 +15,7 @@ import { RecentChanges } from "../parts/recent-changes.tsx";
 import { ServiceList } from "../parts/service-list.tsx";
 import { Summary, totals } from "../parts/summary.tsx";
 import { NamedTiles, Squares } from "../parts/tiles.tsx";
-import type { NodeRow } from "@waggle/node/dashboard";
+import type { NodeRow } from "@waggle/node/internal/dashboard";
 import { NodeCell, NodeColumn } from "./node-column.tsx";
 
 const hasManyTasks = computed(() => totals.value.wanted > NAMED_TASKS_MAX);

@@ -1,5 +1,5 @@
 import type { ServiceJson, ServiceSpecJson, TaskJson } from "@waggle/client";
-import { pageEndpoints } from "@waggle/node/internal/dashboard";
+import { pageEndpoints } from "@waggle/node/internal/dashboard-endpoints";
 import { restoreTemplate, withTemplate } from "../actions/actions.ts";
 import { ActionButton } from "../actions/dialog.tsx";
 import { Differences, differences } from "../actions/differences.tsx";
@@ -7,7 +7,7 @@ import { pageUrl } from "../data/endpoints.ts";
 import { useJson } from "../data/use-json.ts";
 import { formatTime } from "../format.ts";
 import { ErrorText, Panel } from "../parts/basics.tsx";
-import type { ServiceRow, TaskRow } from "@waggle/node/dashboard";
+import type { ServiceRow, TaskRow } from "@waggle/node/internal/dashboard";
 
 /**
  * The earlier task specs of a service. The swarm knows each as long as it keeps one of its tasks.

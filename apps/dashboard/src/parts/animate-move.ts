@@ -1,5 +1,5 @@
 import { MOVES_ANIMATED_MAX } from "../limits.ts";
-import type { TaskRow } from "@waggle/node/dashboard";
+import type { TaskRow } from "@waggle/node/internal/dashboard";
 
 const MOVE_MS = 900;
 

@@ -1,4 +1,4 @@
-import type { ChangeRow } from "@waggle/node/dashboard";
+import type { ChangeRow } from "@waggle/node/internal/dashboard";
 import { activity } from "../data/activity.ts";
 import { nodes, services, stacks } from "../data/swarm.ts";
 import { pageOfStack } from "../router.ts";

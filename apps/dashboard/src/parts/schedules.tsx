@@ -1,6 +1,6 @@
 import type { JobJson, JobRunJson } from "@waggle/client";
 import { endpoints } from "@waggle/client/internal/endpoints";
-import type { ServiceRow } from "@waggle/node/dashboard";
+import type { ServiceRow } from "@waggle/node/internal/dashboard";
 import { runNow } from "../actions/actions.ts";
 import { ActionButton } from "../actions/dialog.tsx";
 import { mayDeploy } from "../data/access.ts";

@@ -1,4 +1,4 @@
-import type { ServiceRow } from "@waggle/node/dashboard";
+import type { ServiceRow } from "@waggle/node/internal/dashboard";
 import { healthOfService, worstFirst } from "../data/health.ts";
 import { count } from "../format.ts";
 import { ServiceLink } from "./basics.tsx";

@@ -1,6 +1,6 @@
 import { shortenImages } from "@waggle/client/internal/images";
 import type { RouteJson, UsageJson } from "@waggle/client";
-import type { ServiceRow } from "@waggle/node/dashboard";
+import type { ServiceRow } from "@waggle/node/internal/dashboard";
 import { healthOfService } from "../data/health.ts";
 import { Badge, HealthBadge, ServiceLink, StackLink } from "./basics.tsx";
 import { RouteLink } from "./routes.tsx";

@@ -1,4 +1,4 @@
-import type { RevisionRow } from "@waggle/node/dashboard";
+import type { RevisionRow } from "@waggle/node/internal/dashboard";
 
 /** The commit and the message of a revision. Nothing if it has neither. */
 export function Source({ source }: Pick<RevisionRow, "source">) {

@@ -1,5 +1,5 @@
 import { computed } from "@preact/signals";
-import type { NodeRow } from "@waggle/node/dashboard";
+import type { NodeRow } from "@waggle/node/internal/dashboard";
 import { leaderId, nodeName, replicasOf, sortedNodes, sortedServices } from "../data/swarm.ts";
 import { formatNumber } from "../format.ts";
 import { Stat } from "./basics.tsx";

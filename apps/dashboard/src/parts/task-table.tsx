@@ -1,6 +1,6 @@
 import type { UsageJson } from "@waggle/client";
 import { shortenImages } from "@waggle/client/internal/images";
-import type { TaskRow } from "@waggle/node/dashboard";
+import type { TaskRow } from "@waggle/node/internal/dashboard";
 import { colourOf } from "../data/colours.ts";
 import { stateOf, taskName } from "../data/swarm.ts";
 import { formatTime } from "../format.ts";

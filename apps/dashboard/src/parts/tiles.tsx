@@ -3,7 +3,7 @@ import { colourOf } from "../data/colours.ts";
 import { compareTasks, phaseOf, serviceName, stateOf, taskName } from "../data/swarm.ts";
 import { formatNumber } from "../format.ts";
 import { TILES_PER_NODE_MAX } from "../limits.ts";
-import type { TaskRow } from "@waggle/node/dashboard";
+import type { TaskRow } from "@waggle/node/internal/dashboard";
 
 interface TilesProps {
   readonly tasks: readonly TaskRow[];

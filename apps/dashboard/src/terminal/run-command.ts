@@ -1,5 +1,5 @@
 import { formatPath } from "@waggle/client/internal/endpoints";
-import { pageEndpoints } from "@waggle/node/internal/dashboard";
+import { pageEndpoints } from "@waggle/node/internal/dashboard-endpoints";
 import type { Terminal } from "@xterm/xterm";
 import { readChunks, connection, getJson, post, request } from "../data/request.ts";
 

@@ -10,7 +10,11 @@ import {
   onAbort,
   waitFor,
 } from "@waggle/client/internal";
-import { isDataDirectoryLocked, sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
+import {
+  isDataDirectoryLocked,
+  sharedSocketOf,
+  SYSTEM_DATA_DIRECTORY,
+} from "@waggle/node/internal/host";
 import { codeOf, messageOf } from "../errors.ts";
 import { type CliIo, defaultDataDirectory, print, variable } from "../io/cli-io.ts";
 import { formatOption } from "../io/output.ts";

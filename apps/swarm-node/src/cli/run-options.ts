@@ -13,7 +13,7 @@ import {
   type EngineSearch,
   findEngine,
   MOVED_ENGINE_SOCKET,
-} from "@waggle/node/host";
+} from "@waggle/node/internal/host";
 import type { GenericResource } from "@waggle/swarm-state";
 import type { CliIo } from "../io/cli-io.ts";
 import type { CliCommand } from "./context.ts";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { formSwarm, LocalNode } from "@waggle/local-swarm";
-import { USUAL_ENGINE_SOCKET } from "@waggle/node/host";
+import { USUAL_ENGINE_SOCKET } from "@waggle/node/internal/host";
 import { messageOf, unavailable } from "../errors.ts";
 import { swarmNodeProgram } from "../own-files.ts";
 import { cleanUpRun } from "./clean-up.ts";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { lstat, mkdir, mkdtemp, readdir, readlink, rename, rm, symlink } from "node:fs/promises";
 import { join } from "node:path";
-import { isServed } from "@waggle/node/host";
+import { isServed } from "@waggle/node/internal/host";
 import { unavailable } from "../errors.ts";
 import { swarmNodeProgram } from "../own-files.ts";
 import { cleanUpRun, runWhenKilled } from "./clean-up.ts";

@@ -2,7 +2,7 @@ import { userInfo } from "node:os";
 import { join } from "node:path";
 import { isRoot } from "@waggle/node/internal";
 import { InvalidArgumentError } from "commander";
-import { SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
+import { SYSTEM_DATA_DIRECTORY } from "@waggle/node/internal/host";
 import type { TerminalSize } from "./live-lines.ts";
 import { oneLine, renderJson, useCliTerms } from "./output.ts";
 import type { TableOptions } from "./table.ts";

@@ -5,7 +5,7 @@ import { mkdir, open, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { waitFor } from "@waggle/client/internal";
-import { isServed, type NodeError } from "@waggle/node/host";
+import { isServed, type NodeError } from "@waggle/node/internal/host";
 import { messageOf, unavailable } from "../errors.ts";
 import { isRunning, listProcesses } from "../processes/list-processes.ts";
 import { NODE_WAIT } from "./system.ts";

@@ -7,7 +7,7 @@ import {
   readIdentity,
   parseAddressOption,
   systemNetwork,
-} from "@waggle/node/maintenance";
+} from "@waggle/node/internal/maintenance";
 import { formatAddress, parseAddress } from "@waggle/transport";
 
 /**

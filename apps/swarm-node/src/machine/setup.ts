@@ -8,7 +8,7 @@ import {
   MOVED_ENGINE_SOCKET,
   sharedSocketOf,
   SYSTEM_DATA_DIRECTORY,
-} from "@waggle/node/host";
+} from "@waggle/node/internal/host";
 import { connectFailure, isRoot, systemDisk } from "@waggle/node/internal";
 import { checkEngineView } from "../doctor/machine/confined-engine.ts";
 import { initBesideDocker, LISTEN_BESIDE_DOCKER } from "../doctor/machine/docker-swarm.ts";

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { isServed } from "@waggle/node/host";
+import { isServed } from "@waggle/node/internal/host";
 import { isRoot } from "@waggle/node/internal";
 import { messageOf, refusal } from "../errors.ts";
 import { type CliIo, defaultDataDirectory } from "../io/cli-io.ts";

@@ -2,7 +2,12 @@ import { existsSync } from "node:fs";
 import { readdir, readFile, rm, rmdir } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { createClient } from "@waggle/client";
-import { findEngine, isServed, restoreDockerSocket, sharedSocketOf } from "@waggle/node/host";
+import {
+  findEngine,
+  isServed,
+  restoreDockerSocket,
+  sharedSocketOf,
+} from "@waggle/node/internal/host";
 import { isRoot } from "@waggle/node/internal";
 import { messageOf, refusal } from "../errors.ts";
 import { type CliIo, defaultDataDirectory } from "../io/cli-io.ts";

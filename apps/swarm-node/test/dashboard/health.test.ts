@@ -1,5 +1,5 @@
 import type { StatusJson } from "@waggle/client";
-import type { ServiceRow, StackRow } from "@waggle/node/dashboard";
+import type { ServiceRow, StackRow } from "@waggle/node/internal/dashboard";
 import { expect, onTestFinished, test, vi } from "vitest";
 
 // The page's clock starts with its module, and needs a document.

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import { type ManagerProbe, probeManager, runProgram } from "@waggle/node/maintenance";
+import { type ManagerProbe, probeManager, runProgram } from "@waggle/node/internal/maintenance";
 import { createFakeHost } from "../../../../packages/node/test/support/fake-host.ts";
 import {
   credentialsOf,

@@ -5,7 +5,11 @@ import { isRoot } from "@waggle/node/internal";
 import { beforeEach, describe, expect, it } from "vitest";
 import { readSshAddress, readTlsAddress } from "@waggle/client/internal";
 import { Ssh } from "@waggle/client/internal/machines";
-import { DEFAULT_USER_PORT, sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
+import {
+  DEFAULT_USER_PORT,
+  sharedSocketOf,
+  SYSTEM_DATA_DIRECTORY,
+} from "@waggle/node/internal/host";
 import { selectContext, socketPath } from "../../src/cli/context.ts";
 import { createProgram } from "../../src/cli/program.ts";
 import type { CliIo } from "../../src/io/cli-io.ts";

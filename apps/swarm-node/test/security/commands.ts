@@ -7,7 +7,7 @@ import {
   swarmNodeProgram,
 } from "@waggle/local-swarm/testing";
 import { systemDisk } from "@waggle/node/internal";
-import { type Identity, readIdentity } from "@waggle/node/maintenance";
+import { type Identity, readIdentity } from "@waggle/node/internal/maintenance";
 import { expect } from "vitest";
 import { unlockIdentity } from "../../../../packages/node/src/base/identity/identity-file.ts";
 

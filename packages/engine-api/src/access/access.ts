@@ -1,5 +1,5 @@
-import { type Annotations, type Caller, STACK_LABEL } from "@waggle/swarm-state";
-import { matchesStack } from "@waggle/swarm-state/internal";
+import type { Annotations, Caller } from "@waggle/swarm-state";
+import { matchesStack, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { EngineApiError } from "../errors.ts";
 
 /**

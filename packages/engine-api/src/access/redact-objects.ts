@@ -1,7 +1,8 @@
 // Redacts objects outside a user's stacks. Each function lists the fields that it keeps, so new
 // fields are hidden by default.
 import type { ServiceView } from "@waggle/swarm-manager";
-import { defaultTaskSpec, STACK_LABEL } from "@waggle/swarm-state";
+import { defaultTaskSpec } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import type {
   Annotations,
   Config,

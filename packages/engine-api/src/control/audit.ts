@@ -1,5 +1,6 @@
 import type { IncomingMessage } from "node:http";
-import { type Task, taskName } from "@waggle/swarm-state";
+import type { Task } from "@waggle/swarm-state";
+import { taskName } from "@waggle/swarm-state/internal";
 import type { EngineApiError } from "../errors.ts";
 import { truncateForEvent } from "../history/swarm-event.ts";
 import type { Exchange, Reply } from "../http/exchange.ts";

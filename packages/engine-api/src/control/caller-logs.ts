@@ -1,5 +1,5 @@
-import { type Caller, type LogRights, STACK_LABEL } from "@waggle/swarm-state";
-import { isStackPattern, matchesStack } from "@waggle/swarm-state/internal";
+import type { Caller, LogRights } from "@waggle/swarm-state";
+import { isStackPattern, matchesStack, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { canAccessStack, accessDenied, requireOwnService } from "../access/access.ts";
 import type { EnginePorts, LogsPort } from "../ports.ts";
 import { requireControl } from "./control.ts";

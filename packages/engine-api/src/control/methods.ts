@@ -1,5 +1,5 @@
 import type { ControlApi, ServiceView, NamedObject, ObjectSelection } from "@waggle/swarm-manager";
-import { STACK_LABEL } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import type { Annotations, Caller, Config, Network, Secret, Task } from "@waggle/swarm-state";
 import { canAccessStack } from "../access/access.ts";
 import {

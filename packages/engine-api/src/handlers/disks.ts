@@ -1,6 +1,7 @@
 import type { DiskUseJson, NodeDisksJson } from "@waggle/client";
 import { endpoints } from "@waggle/client/internal/endpoints";
-import { type DiskReport, type DiskUse, hostnameOf, type Node } from "@waggle/swarm-state";
+import type { DiskReport, DiskUse, Node } from "@waggle/swarm-state";
+import { hostnameOf } from "@waggle/swarm-state/internal";
 import { isRestricted } from "../access/access.ts";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError, messageOf, unimplemented } from "../errors.ts";

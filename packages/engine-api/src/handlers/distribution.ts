@@ -1,5 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import { executorFor } from "@waggle/swarm-state";
+import { executorFor } from "@waggle/swarm-state/internal";
 import { queryEngine, readResponseText } from "../engine/query-engine.ts";
 import { forwardToEngine } from "../engine/forward.ts";
 import { requestHeaders } from "../engine/headers.ts";

@@ -1,5 +1,6 @@
 import type { ExecJson } from "@waggle/client";
-import { type Task, taskName } from "@waggle/swarm-state";
+import type { Task } from "@waggle/swarm-state";
+import { taskName } from "@waggle/swarm-state/internal";
 import { requireAccess } from "../access/access.ts";
 import { authorizeTaskAccess } from "../control/audit.ts";
 import { forwardToEngine } from "../engine/forward.ts";

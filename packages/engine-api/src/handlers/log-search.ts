@@ -1,8 +1,13 @@
 import type { PrunedLogsJson } from "@waggle/client";
 import { endpoints } from "@waggle/client/internal/endpoints";
 import type { ControlApi } from "@waggle/swarm-manager";
-import { hostnameOf, type LogSearch, type Node, type Task } from "@waggle/swarm-state";
-import { LOG_SEARCH_TEXT_BYTES_MAX, logOriginOf, selectsLog } from "@waggle/swarm-state/internal";
+import type { LogSearch, Node, Task } from "@waggle/swarm-state";
+import {
+  hostnameOf,
+  LOG_SEARCH_TEXT_BYTES_MAX,
+  logOriginOf,
+  selectsLog,
+} from "@waggle/swarm-state/internal";
 import { requireOwnService, requireOwnStack } from "../access/access.ts";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError, messageOf } from "../errors.ts";

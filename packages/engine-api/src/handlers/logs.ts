@@ -1,6 +1,7 @@
 import { endpoints } from "@waggle/client/internal/endpoints";
 import type { ControlApi } from "@waggle/swarm-manager";
-import { hasEnded, STACK_LABEL, type Task } from "@waggle/swarm-state";
+import { hasEnded, type Task } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import { requireOwnService, requireOwnStack } from "../access/access.ts";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError } from "../errors.ts";

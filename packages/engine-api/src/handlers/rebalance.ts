@@ -1,6 +1,6 @@
 import type { RebalanceJson } from "@waggle/client";
 import { endpoints } from "@waggle/client/internal/endpoints";
-import { hostnameOf } from "@waggle/swarm-state";
+import { hostnameOf } from "@waggle/swarm-state/internal";
 import { requireControl } from "../control/control.ts";
 import { readJson } from "../http/body.ts";
 import type { ExchangeFor, ReplyFor } from "../http/endpoint-handler.ts";

@@ -1,7 +1,8 @@
 import type { RouteCountsJson, RouteJson, RouteTrafficJson } from "@waggle/client";
 import { endpoints } from "@waggle/client/internal/endpoints";
 import type { RouteView } from "@waggle/swarm-manager";
-import { hostnameOf, type Node, STACK_LABEL } from "@waggle/swarm-state";
+import type { Node } from "@waggle/swarm-state";
+import { hostnameOf, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { requireControl } from "../control/control.ts";
 import { messageOf, unimplemented } from "../errors.ts";
 import type { ExchangeFor } from "../http/endpoint-handler.ts";

@@ -1,8 +1,14 @@
 import type { UsageJson } from "@waggle/client";
 import { endpoints } from "@waggle/client/internal/endpoints";
 import type { ControlApi } from "@waggle/swarm-manager";
-import { hostnameOf, type Node, STACK_LABEL, type Task, type TaskUsage } from "@waggle/swarm-state";
-import { groupBy, USAGE_POINTS_MAX, USAGE_STEP_MS } from "@waggle/swarm-state/internal";
+import type { Node, Task, TaskUsage } from "@waggle/swarm-state";
+import {
+  groupBy,
+  hostnameOf,
+  STACK_LABEL,
+  USAGE_POINTS_MAX,
+  USAGE_STEP_MS,
+} from "@waggle/swarm-state/internal";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError, messageOf, unimplemented } from "../errors.ts";
 import type { ExchangeFor, ReplyFor } from "../http/endpoint-handler.ts";

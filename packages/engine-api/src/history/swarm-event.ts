@@ -1,18 +1,21 @@
-import {
-  type Change,
-  hostnameOf,
-  type Node,
-  replicaNumber,
-  type Schedule,
-  type Service,
-  type Stack,
-  STACK_LABEL,
-  type SwarmObject,
-  type Task,
-  type UserAction,
-  type Volume,
+import type {
+  Change,
+  Node,
+  Schedule,
+  Service,
+  Stack,
+  SwarmObject,
+  Task,
+  UserAction,
+  Volume,
 } from "@waggle/swarm-state";
-import { isOneOff, operationOf } from "@waggle/swarm-state/internal";
+import {
+  hostnameOf,
+  isOneOff,
+  operationOf,
+  replicaNumber,
+  STACK_LABEL,
+} from "@waggle/swarm-state/internal";
 import { EVENT_ERROR_LENGTH_MAX } from "../limits.ts";
 
 type Attributes = Record<string, string>;

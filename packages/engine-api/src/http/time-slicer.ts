@@ -1,4 +1,4 @@
-import { type TimeSliceClock, TimeSlicer } from "@waggle/swarm-state/turns";
+import { type TimeSliceClock, TimeSlicer } from "@waggle/swarm-state/internal";
 
 export type { TimeSlicer };
 

@@ -1,12 +1,6 @@
 import type { FoundLineJson, MissingLogsJson } from "@waggle/client";
-import {
-  hostnameOf,
-  type LogOrigin,
-  type LogSearch,
-  type Node,
-  type Task,
-} from "@waggle/swarm-state";
-import { logOriginOf } from "@waggle/swarm-state/internal";
+import type { LogOrigin, LogSearch, Node, Task } from "@waggle/swarm-state";
+import { hostnameOf, logOriginOf } from "@waggle/swarm-state/internal";
 import { messageOf } from "../errors.ts";
 import { LOG_WRITE_BYTES } from "../limits.ts";
 import type { LogLine } from "../ports.ts";

@@ -1,5 +1,6 @@
 import type { ControlApi } from "@waggle/swarm-manager";
-import { hostnameOf, replicaNumber, type Task, type TaskAccess } from "@waggle/swarm-state";
+import type { Task, TaskAccess } from "@waggle/swarm-state";
+import { hostnameOf, replicaNumber } from "@waggle/swarm-state/internal";
 import { queryEngine } from "../engine/query-engine.ts";
 import { forwardToEngine } from "../engine/forward.ts";
 import { proxyWithNetworkNames } from "../engine/network-names.ts";

@@ -1,6 +1,6 @@
 import type { ClusterJson, TlsInfoJson } from "@waggle/client";
-import { type Cluster, DEFAULT_ADDRESS_POOL, type NodeTls } from "@waggle/swarm-state";
-import { signingRoot } from "@waggle/swarm-state/internal";
+import type { Cluster, NodeTls } from "@waggle/swarm-state";
+import { DEFAULT_ADDRESS_POOL, signingRoot } from "@waggle/swarm-state/internal";
 import { toTime } from "../json/times.ts";
 import { writeMeta } from "./meta.ts";
 import { writeSwarmSpec } from "./swarm-spec.ts";

@@ -1,4 +1,4 @@
-import { DEFAULT_STOP_GRACE_PERIOD_MS } from "@waggle/swarm-state";
+import { DEFAULT_STOP_GRACE_PERIOD_MS } from "@waggle/swarm-state/internal";
 import type { ContainerSpec, Device, FileReference, HealthCheck } from "@waggle/swarm-state";
 import type { ImageCopy, Privileges } from "@waggle/swarm-state";
 import { type Codec, convert } from "../json/codec.ts";

@@ -1,7 +1,7 @@
 import type { NetworkJson, NetworkMemberJson } from "@waggle/client";
 import type { NodeView, ServiceView } from "@waggle/swarm-manager";
-import { type Network, type Task, taskName } from "@waggle/swarm-state";
-import { macOf } from "@waggle/swarm-state/internal";
+import type { Network, Task } from "@waggle/swarm-state";
+import { macOf, taskName } from "@waggle/swarm-state/internal";
 import { writeAddress, writeIpv6Address } from "./network.ts";
 import { hostOf } from "./node.ts";
 

@@ -1,8 +1,7 @@
 import type { NodeJson, NodeSpecJson } from "@waggle/client";
 import type { NodeView } from "@waggle/swarm-manager";
-import { hostnameOf } from "@waggle/swarm-state";
 import type { Availability, Node, NodeDescription, NodeSpec } from "@waggle/swarm-state";
-import { conditionsOf, routePortsOf } from "@waggle/swarm-state/internal";
+import { conditionsOf, hostnameOf, routePortsOf } from "@waggle/swarm-state/internal";
 import type { Codec } from "../json/codec.ts";
 import { field, record, alwaysWritten } from "../json/record.ts";
 import { invalid, text, textMap, enumeration } from "../json/values.ts";

@@ -1,6 +1,7 @@
 // Docker's clients update a service by sending back the fields that they know. So they drop those
 // that only Waggle has.
-import { executorFor, type PortConfig, type ServiceSpec } from "@waggle/swarm-state";
+import type { PortConfig, ServiceSpec } from "@waggle/swarm-state";
+import { executorFor } from "@waggle/swarm-state/internal";
 
 /**
  * Restores the Waggle-only fields that the client dropped from a spec. A port keeps its bind

@@ -1,6 +1,5 @@
-import { executorFor } from "@waggle/swarm-state";
 import type { Mount, PortConfig, Privileges, ServiceSpec, TaskSpec } from "@waggle/swarm-state";
-import { whyNoProcess } from "@waggle/swarm-state/internal";
+import { executorFor, whyNoProcess } from "@waggle/swarm-state/internal";
 import { EngineApiError, unimplemented } from "../errors.ts";
 
 /** All but `none` mean the node's own log. */

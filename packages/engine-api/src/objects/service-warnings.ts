@@ -1,5 +1,9 @@
-import { PIN_VOLUMES_LABEL, type ServiceSpec, STANDBY_EVERY_LABEL } from "@waggle/swarm-state";
-import { localSourcesOf } from "@waggle/swarm-state/internal";
+import type { ServiceSpec } from "@waggle/swarm-state";
+import {
+  localSourcesOf,
+  PIN_VOLUMES_LABEL,
+  STANDBY_EVERY_LABEL,
+} from "@waggle/swarm-state/internal";
 
 /** The pinning defaults for a service without a pin label. */
 interface Pins {

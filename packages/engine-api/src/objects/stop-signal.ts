@@ -1,5 +1,5 @@
-import { DEFAULT_STOP_SIGNAL, executorFor, type ServiceSpec } from "@waggle/swarm-state";
-import { EXPLICIT_SIGTERM } from "@waggle/swarm-state/internal";
+import type { ServiceSpec } from "@waggle/swarm-state";
+import { DEFAULT_STOP_SIGNAL, executorFor, EXPLICIT_SIGTERM } from "@waggle/swarm-state/internal";
 import { type Codec, convert } from "../json/codec.ts";
 import { text } from "../json/values.ts";
 

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { type ClusterSpec, DEFAULT_ADDRESS_POOL, defaultClusterSpec } from "@waggle/swarm-state";
+import { type ClusterSpec, defaultClusterSpec } from "@waggle/swarm-state";
+import { DEFAULT_ADDRESS_POOL } from "@waggle/swarm-state/internal";
 import { unimplemented } from "../errors.ts";
 import type { Codec, Reader } from "../json/codec.ts";
 import { field, record } from "../json/record.ts";

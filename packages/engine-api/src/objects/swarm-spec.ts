@@ -1,12 +1,12 @@
 import type { SwarmSpecJson } from "@waggle/client";
 import type { CertificateAndKey } from "@waggle/swarm-manager";
+import type { ClusterSpec } from "@waggle/swarm-state";
 import {
-  type ClusterSpec,
   DEFAULT_NODE_CERTIFICATE_MS,
   DEFAULT_NODE_DOWN_MS,
   DEFAULT_NODE_RESTART_MS,
   DEFAULT_TASK_HISTORY_LIMIT,
-} from "@waggle/swarm-state";
+} from "@waggle/swarm-state/internal";
 import { EngineApiError } from "../errors.ts";
 import { field, record, alwaysWritten } from "../json/record.ts";
 import {

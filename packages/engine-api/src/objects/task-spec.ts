@@ -1,5 +1,6 @@
 import type { TaskSpecJson } from "@waggle/client";
-import { DEFAULT_RESTART_POLICY, type NetworkReference, type TaskSpec } from "@waggle/swarm-state";
+import type { NetworkReference, TaskSpec } from "@waggle/swarm-state";
+import { DEFAULT_RESTART_POLICY } from "@waggle/swarm-state/internal";
 import { EngineApiError } from "../errors.ts";
 import { type Codec, convert, isAbsent } from "../json/codec.ts";
 import { field, record, alwaysWritten } from "../json/record.ts";

@@ -1,7 +1,6 @@
 import type { LocalTaskJson, TaskJson, TaskSpecJson } from "@waggle/client";
 import type { Network, NetworkAddress, Task, TaskSpec, TaskStatus } from "@waggle/swarm-state";
-import { replicaNumber } from "@waggle/swarm-state";
-import { shownDesiredState, taskReasonOf } from "@waggle/swarm-state/internal";
+import { replicaNumber, shownDesiredState, taskReasonOf } from "@waggle/swarm-state/internal";
 import { toTime } from "../json/times.ts";
 import { escapeControls } from "../json/escape-controls.ts";
 import { portConfig } from "./endpoint-spec.ts";

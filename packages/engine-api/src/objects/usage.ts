@@ -1,7 +1,6 @@
 import type { MeasuredJson, ServiceUsageJson, TaskUsageJson } from "@waggle/client";
-import { hostnameOf, STACK_LABEL, taskName } from "@waggle/swarm-state";
 import type { Node, Task, TaskUsage, UsagePoint } from "@waggle/swarm-state";
-import { groupBy } from "@waggle/swarm-state/internal";
+import { groupBy, hostnameOf, STACK_LABEL, taskName } from "@waggle/swarm-state/internal";
 
 type Measurements = Omit<TaskUsage, "taskId">;
 

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { type Caller, STACK_LABEL } from "@waggle/swarm-state";
+import type { Caller } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import { createEngineApi, createEventHistory, type EnginePorts } from "../../src/index.ts";
 import { type Answer, call, type Engine, openEngine } from "../support/engine.ts";
 import { type FakeEngine, openFakeEngine } from "../support/fake-engine.ts";

@@ -1,7 +1,8 @@
 import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { STACK_LABEL, type Task } from "@waggle/swarm-state";
+import type { Task } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import type { LogLine, LogOptions } from "../../src/index.ts";
 import { type Engine, line, linesOf, openEngine } from "../support/engine.ts";
 import { addTasks, serviceSpec, taskDraft } from "../support/samples.ts";

@@ -1,4 +1,4 @@
-import { STACK_LABEL } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { EnginePorts } from "../../src/index.ts";
 import { type Engine, openEngine } from "../support/engine.ts";

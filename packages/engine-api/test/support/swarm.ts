@@ -18,8 +18,8 @@ import {
   type NodeDescription,
   type SwarmStore,
   type Task,
-  taskStateRank,
 } from "@waggle/swarm-state";
+import { taskStateRank } from "@waggle/swarm-state/internal";
 
 export const clock: Clock = {
   now: () => Date.now(),

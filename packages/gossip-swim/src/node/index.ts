@@ -7,8 +7,5 @@ export { isSecurityError, SecurityError, type SecurityErrorCode } from "../secur
 export { createKeyRing, type KeyInput, type KeyRing, type RingKey } from "../security/key-ring.ts";
 export { isSocketError, SocketError, type SocketErrorCode } from "./errors.ts";
 export { startSwimMember, type SwimMember, type SwimMemberOptions } from "./member.ts";
-export { createSwimSockets, type SwimSockets } from "./sockets.ts";
 export type { SecurityOptions } from "../security/security.ts";
-export type { SwimConnection } from "./connection.ts";
 export type { SwimSocketsCounts } from "./counts.ts";
-export type { SwimSocketsOptions } from "./options.ts";

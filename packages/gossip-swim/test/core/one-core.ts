@@ -7,7 +7,6 @@ import {
   type Announcement,
   createSwim,
   type Effect,
-  type PacketMessage,
   type StateEntry,
   type StreamMessage,
   type SwimConfig,
@@ -15,6 +14,7 @@ import {
   type SwimOptions,
   type Timer,
 } from "../../src/index.ts";
+import type { PacketMessage } from "../../src/codec/wire-messages.ts";
 import { hashOfText } from "../../src/internal/hash.ts";
 import { ipBytes } from "../../src/ip.ts";
 

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Address } from "../../src/address.ts";
-import type { SwimConnection } from "../../src/node/index.ts";
+import type { SwimConnection } from "../../src/node/connection.ts";
 import { eventually, openSockets, readAll } from "./open-sockets.ts";
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);

@@ -1,12 +1,9 @@
 import { networkInterfaces } from "node:os";
 import { expect, onTestFinished } from "vitest";
 import type { Address } from "../../src/address.ts";
-import {
-  createSwimSockets,
-  type SwimConnection,
-  type SwimSockets,
-  type SwimSocketsOptions,
-} from "../../src/node/index.ts";
+import type { SwimConnection } from "../../src/node/connection.ts";
+import type { SwimSocketsOptions } from "../../src/node/options.ts";
+import { createSwimSockets, type SwimSockets } from "../../src/node/sockets.ts";
 
 /** A loopback address that no other test uses at the same time. */
 export const HOST: string = process.env["TEST_HOST"] ?? "127.0.0.1";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer, Server, type AddressInfo } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { DatagramPort, StreamPort } from "../../src/driver/ports.ts";
-import { createSwimSockets } from "../../src/node/index.ts";
+import { createSwimSockets } from "../../src/node/sockets.ts";
 import { eventually, hasIpv6, HOST, openSockets, readAll } from "./open-sockets.ts";
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);

@@ -1,5 +1,6 @@
 import type { EnginePorts, LogLine, LogOptions } from "@waggle/engine-api";
-import { hasEnded, type Node, type Task, taskStateRank } from "@waggle/swarm-state";
+import { hasEnded, type Node, type Task } from "@waggle/swarm-state";
+import { taskStateRank } from "@waggle/swarm-state/internal";
 import type { NodeContext } from "../base/context.ts";
 import { codeOf, NodeError } from "../base/errors.ts";
 import type { NodeState } from "../membership/node-state.ts";

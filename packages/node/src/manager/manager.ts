@@ -6,7 +6,6 @@ import { nodeId as toRaftNodeId } from "@waggle/raft-core";
 import { createObjectId, createRaftId } from "@waggle/swarm-identity";
 import {
   createManager,
-  createPeerDirectory,
   type EndReason,
   type GossipPort,
   type KnownManager,
@@ -14,15 +13,15 @@ import {
   type ManagerOptions,
   type NewClusterSettings,
 } from "@waggle/swarm-manager";
+import { createPeerDirectory } from "@waggle/swarm-manager/internal";
 import {
   type Availability,
-  clusterOf,
   type ClusterSpec,
   createSwarmStore,
   defaultClusterSpec,
   type SwarmStore,
 } from "@waggle/swarm-state";
-import { runPeriodically } from "@waggle/swarm-state/internal";
+import { clusterOf, runPeriodically } from "@waggle/swarm-state/internal";
 import { parseAddress } from "@waggle/transport";
 import type { NodeContext } from "../base/context.ts";
 import type { AuthorityClient } from "../protocols/certificates/calls.ts";

@@ -1,7 +1,7 @@
 import { OLDEST_RELEASE } from "@waggle/client/internal";
 import type { PeerDirectory } from "@waggle/swarm-manager";
-import { clusterOf, hostnameOf, type SessionHello, type SwarmStore } from "@waggle/swarm-state";
-import { OLDEST_STATE_VERSION, sleep } from "@waggle/swarm-state/internal";
+import type { SessionHello, SwarmStore } from "@waggle/swarm-state";
+import { clusterOf, hostnameOf, OLDEST_STATE_VERSION, sleep } from "@waggle/swarm-state/internal";
 import type { Clock } from "../base/clock.ts";
 import type { Conditions } from "../base/conditions.ts";
 import { NodeError } from "../base/errors.ts";

@@ -1,6 +1,7 @@
 import type { RaftNode } from "@waggle/raft";
 import { ControlError, type Manager } from "@waggle/swarm-manager";
-import { clusterOf, type SwarmStore, type View } from "@waggle/swarm-state";
+import type { SwarmStore, View } from "@waggle/swarm-state";
+import { clusterOf } from "@waggle/swarm-state/internal";
 import { createServer, type Server } from "@waggle/swarm-state/calls";
 import { FRAME_BYTES_MAX_DEFAULT, parseAddress } from "@waggle/transport";
 import { isUnspecified } from "../base/addresses.ts";

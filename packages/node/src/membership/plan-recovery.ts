@@ -1,6 +1,6 @@
 import type { SwarmRecovery } from "@waggle/engine-api";
 import { otherManagers } from "@waggle/swarm-manager/internal";
-import { hostnameOf } from "@waggle/swarm-state";
+import { hostnameOf } from "@waggle/swarm-state/internal";
 import { NodeError } from "../base/errors.ts";
 import type { RunningManager } from "../manager/manager.ts";
 import type { Member } from "./member.ts";

@@ -1,6 +1,7 @@
 import type { Changes, Listener, RelayChange } from "@waggle/relay";
 import type { NetworkUpdate } from "@waggle/swarm-agent";
-import { dependencyKey, type NetworkService, portKey } from "@waggle/swarm-state";
+import type { NetworkService } from "@waggle/swarm-state";
+import { dependencyKey, portKey } from "@waggle/swarm-state/internal";
 import type { NodeNetworks } from "./overlay/node-networks.ts";
 
 export interface PublishedPortsOptions {

@@ -1,4 +1,5 @@
-import { LATENCY_BOUNDS_MS, type Relay, type RouteStats } from "@waggle/relay";
+import type { Relay, RouteStats } from "@waggle/relay";
+import { LATENCY_BOUNDS_MS } from "@waggle/relay/internal";
 import { orTimeout } from "@waggle/swarm-state/internal";
 import type { Clock } from "../base/clock.ts";
 import { METRICS_COLLECT_TIMEOUT_MS } from "./limits.ts";

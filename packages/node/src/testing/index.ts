@@ -2,7 +2,7 @@
  * Whole swarms of real nodes on simulated hosts, in virtual time.
  * @packageDocumentation
  */
-export { DATA_DIRECTORY, type SimulatedHost } from "./host.ts";
+export type { SimulatedHost } from "./host.ts";
 export type { LinkModel, SimulatedNetwork } from "./network.ts";
 export type { SentFrame } from "./channel.ts";
 export type { ProgramEvent } from "./programs.ts";

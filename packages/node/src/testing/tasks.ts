@@ -9,20 +9,16 @@ import {
 } from "@waggle/swarm-agent";
 import type { TaskNetworks } from "@waggle/swarm-agent/docker";
 import type { Random } from "@waggle/simkit";
-import {
-  BUNDLES_FEATURE,
-  executorFor,
-  taskName,
-  VOLUMES_FEATURE,
-  type Task,
-  TaskAccessError,
-} from "@waggle/swarm-state";
+import { BUNDLES_FEATURE, type Task, TaskAccessError } from "@waggle/swarm-state";
 import {
   artifactsOf,
+  executorFor,
   onAbort,
   sleep,
   storedImageDigest,
+  taskName,
   UNREAD_FEATURES,
+  VOLUMES_FEATURE,
 } from "@waggle/swarm-state/internal";
 import { messageOf } from "../base/errors.ts";
 import { downloadArtifact } from "./artifacts.ts";

@@ -1,6 +1,9 @@
-import { CLIENT_ADDRESS_LABEL } from "@waggle/swarm-state";
 import type { NodeDescription, RoutePorts } from "@waggle/swarm-state";
-import { UNREAD_FEATURES, VOLUME_LEASES_FEATURE } from "@waggle/swarm-state/internal";
+import {
+  CLIENT_ADDRESS_LABEL,
+  UNREAD_FEATURES,
+  VOLUME_LEASES_FEATURE,
+} from "@waggle/swarm-state/internal";
 import type { NodeContext } from "../base/context.ts";
 import { PEER_VERSION } from "../base/oldest-peer.ts";
 

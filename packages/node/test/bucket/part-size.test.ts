@@ -8,7 +8,7 @@ import type { Bucket } from "../../src/backups/bucket/bucket.ts";
 import { createOffsitePort } from "../../src/backups/bucket/offsite.ts";
 import { PART_LIMITS, planUpload } from "../../src/backups/bucket/plan.ts";
 import { createKey } from "../../src/internal-backups.ts";
-import { parseUnlockKey } from "../../src/maintenance.ts";
+import { parseUnlockKey } from "../../src/internal-maintenance.ts";
 import { sealBackup } from "../../src/membership/backup/backup-file.ts";
 
 const LIMITS = { bytesMin: 8, bytesMax: 256, countMax: 10_000 };

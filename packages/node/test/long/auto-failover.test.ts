@@ -1,5 +1,5 @@
 // When a volume fails over by itself, and when it must not.
-import { STANDBY_FAILOVER_LABEL, STANDBY_MAX_AGE_LABEL } from "@waggle/swarm-state";
+import { STANDBY_FAILOVER_LABEL, STANDBY_MAX_AGE_LABEL } from "@waggle/swarm-state/internal";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { ALERT_URLS, AlertReceiver } from "../simulation/alert-receiver.ts";
 import { Site, type SiteOptions } from "../simulation/fence/site.ts";

@@ -1,6 +1,6 @@
 // No member of a cluster goes back in time alone, unless the user asks for that.
 import { Readable } from "node:stream";
-import { STANDBY_EVERY_LABEL, STANDBY_KEEP_LABEL } from "@waggle/swarm-state";
+import { STANDBY_EVERY_LABEL, STANDBY_KEEP_LABEL } from "@waggle/swarm-state/internal";
 import { describe, expect, test } from "vitest";
 import { Bookshop } from "../simulation/bookshop.ts";
 import { serviceOf, volume } from "../simulation/shop.ts";

@@ -1,5 +1,5 @@
 // What users see of a whole stack with automatic failover.
-import { STANDBY_MAX_AGE_LABEL } from "@waggle/swarm-state";
+import { STANDBY_MAX_AGE_LABEL } from "@waggle/swarm-state/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { ALERT_URLS, AlertReceiver } from "../simulation/alert-receiver.ts";
 import { incomplete } from "../simulation/failover/rules.ts";

@@ -2,7 +2,7 @@
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { describe, expect, test } from "vitest";
-import { DATA_DIRECTORY } from "../../src/testing/index.ts";
+import { DATA_DIRECTORY } from "../../src/testing/host.ts";
 import { findDifference } from "../simulation/convergence.ts";
 import { type Scenario, startScenario } from "../simulation/scenario.ts";
 

@@ -14,7 +14,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 
 import { BUCKET_BACKOFF, BUCKET_PART_BYTES } from "../../src/backups/bucket/limits.ts";
 import { createOffsitePort } from "../../src/backups/bucket/offsite.ts";
 import { Bucket, createKey, listBackups, readVolumeOfBackup } from "../../src/internal-backups.ts";
-import { parseUnlockKey } from "../../src/maintenance.ts";
+import { parseUnlockKey } from "../../src/internal-maintenance.ts";
 import { sealBackup } from "../../src/membership/backup/backup-file.ts";
 
 const NAME = "20270115T030000Z-series-1.backup";

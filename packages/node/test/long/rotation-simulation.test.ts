@@ -1,6 +1,6 @@
 // Rotations of the root certificate that some node misses.
 import { expect, test } from "vitest";
-import { DATA_DIRECTORY } from "../../src/testing/index.ts";
+import { DATA_DIRECTORY } from "../../src/testing/host.ts";
 import { type Scenario, startScenario } from "../simulation/scenario.ts";
 
 const inspect = (run: Scenario) => run.call(1, ({ swarm }) => swarm.inspect());

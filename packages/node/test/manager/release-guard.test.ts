@@ -1,4 +1,5 @@
-import { clusterOf, type NodeDescription, type NodeStatus } from "@waggle/swarm-state";
+import type { NodeDescription, NodeStatus } from "@waggle/swarm-state";
+import { clusterOf } from "@waggle/swarm-state/internal";
 import { describe, expect, test } from "vitest";
 import { createConditions } from "../../src/base/conditions.ts";
 import { NodeError } from "../../src/base/errors.ts";

@@ -1,6 +1,7 @@
 import type { Random } from "@waggle/simkit";
 import { type ControlApi, isControlError } from "@waggle/swarm-manager";
-import { type Node, type Service, type ServiceSpec, STACK_LABEL } from "@waggle/swarm-state";
+import type { Node, Service, ServiceSpec } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import type { Deployer } from "./deployer.ts";
 import {
   constrained,

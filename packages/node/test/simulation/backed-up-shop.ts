@@ -4,7 +4,7 @@ import { buffer } from "node:stream/consumers";
 import { vi } from "vitest";
 import { backUpAll, restoreSwarm } from "../../src/internal-backups.ts";
 import type { BackUpAllOptions, RestoreSwarmOptions } from "../../src/internal-backups.ts";
-import { formatUnlockKey } from "../../src/maintenance.ts";
+import { formatUnlockKey } from "../../src/internal-maintenance.ts";
 import { type Scenario, startScenario } from "./scenario.ts";
 
 export const key = formatUnlockKey(Buffer.alloc(32, 1).toString("base64"));

@@ -1,6 +1,7 @@
 import type { Random } from "@waggle/simkit";
 import type { DeployRequest, ControlApi } from "@waggle/swarm-manager";
-import { type Caller, type Deployment, STACK_LABEL, type View } from "@waggle/swarm-state";
+import type { Caller, Deployment, View } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import type { RunningManager } from "../../src/manager/manager.ts";
 import type { SimulatedSwarm } from "../../src/testing/index.ts";
 import type { DataLedger } from "./data-ledger.ts";

@@ -1,4 +1,5 @@
-import { clusterOf, type View } from "@waggle/swarm-state";
+import type { View } from "@waggle/swarm-state";
+import { clusterOf } from "@waggle/swarm-state/internal";
 import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
 import { hasEnded, isWanted } from "./facts.ts";
 

@@ -1,4 +1,5 @@
-import { type Node, type Service, type Task, taskStateRank, type View } from "@waggle/swarm-state";
+import type { Node, Service, Task, View } from "@waggle/swarm-state";
+import { taskStateRank } from "@waggle/swarm-state/internal";
 
 // What the checkers know of tasks, nodes and services. Independent of the planners, so that it can
 // contradict them.

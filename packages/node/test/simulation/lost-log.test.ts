@@ -1,6 +1,6 @@
 // One of three managers has lost entries of its Raft log.
 import { expect, test } from "vitest";
-import { DATA_DIRECTORY } from "../../src/testing/index.ts";
+import { DATA_DIRECTORY } from "../../src/testing/host.ts";
 import { type Scenario, startScenario } from "./scenario.ts";
 
 const LOG = `${DATA_DIRECTORY}/raft`;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { DATA_DIRECTORY } from "../../src/testing/index.ts";
+import { DATA_DIRECTORY } from "../../src/testing/host.ts";
 import { startScenario } from "./scenario.ts";
 
 const NEW = "192.168.7.7";

@@ -3,11 +3,8 @@ import type { ControlApi } from "@waggle/swarm-manager";
 import type { ClusterSpec, NodeRole } from "@waggle/swarm-state";
 import { codeOf } from "../../src/base/errors.ts";
 import { formatUnlockKey } from "../../src/base/identity/autolock.ts";
-import {
-  DATA_DIRECTORY,
-  type SimulatedHost,
-  type SimulatedSwarm,
-} from "../../src/testing/index.ts";
+import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
+import { DATA_DIRECTORY } from "../../src/testing/host.ts";
 
 const HOSTS_MAX = 7;
 const HOUR_MS = 3_600_000;

@@ -1,7 +1,7 @@
 // A follower recovers the swarm after the other two managers are lost.
 import type { Client } from "@waggle/client";
 import { expect, test } from "vitest";
-import { DATA_DIRECTORY } from "../../src/testing/index.ts";
+import { DATA_DIRECTORY } from "../../src/testing/host.ts";
 import { replicas, type Scenario, startScenario } from "./scenario.ts";
 
 /**

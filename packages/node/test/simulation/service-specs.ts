@@ -1,16 +1,15 @@
 import type { Random } from "@waggle/simkit";
 import {
-  DEFAULT_UPDATE_CONFIG,
   defaultServiceSpec,
   defaultTaskSpec,
   type Network,
   type NetworkSpec,
-  SCHEDULE_LABEL,
   type Secret,
   type ServiceMode,
   type ServiceSpec,
   type UpdateConfig,
 } from "@waggle/swarm-state";
+import { DEFAULT_UPDATE_CONFIG, SCHEDULE_LABEL } from "@waggle/swarm-state/internal";
 
 const REPLICAS_MAX = 5;
 const MEMORY = 2 ** 20;

@@ -2,17 +2,20 @@ import { createHash } from "node:crypto";
 import type { StackSpec } from "@waggle/swarm-manager";
 import {
   type ContainerSpec,
-  DEFAULT_UPDATE_CONFIG,
   defaultServiceSpec,
   defaultTaskSpec,
   type Mount,
+  type StackService,
+} from "@waggle/swarm-state";
+import {
+  COMPOSE_LABEL,
+  DEFAULT_UPDATE_CONFIG,
   PIN_VOLUMES_LABEL,
   SCHEDULE_LABEL,
-  type StackService,
   STANDBY_EVERY_LABEL,
   STANDBY_KEEP_LABEL,
-} from "@waggle/swarm-state";
-import { COMPOSE_LABEL, storedImageName } from "@waggle/swarm-state/internal";
+  storedImageName,
+} from "@waggle/swarm-state/internal";
 import { networkSpec } from "./service-specs.ts";
 
 export const SHOP = "shop";

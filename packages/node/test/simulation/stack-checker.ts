@@ -1,11 +1,5 @@
-import {
-  type ChangeEvent,
-  STACK_LABEL,
-  type Service,
-  type Task,
-  type View,
-} from "@waggle/swarm-state";
-import { isOneOff } from "@waggle/swarm-state/internal";
+import type { ChangeEvent, Service, Task, View } from "@waggle/swarm-state";
+import { isOneOff, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { MEMBERS, MIGRATION, SEED, SHOP } from "./shop.ts";
 
 /**

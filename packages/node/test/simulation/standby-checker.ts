@@ -1,4 +1,5 @@
-import { type ChangeEvent, STANDBY_EVERY_LABEL, type View, type Volume } from "@waggle/swarm-state";
+import type { ChangeEvent, View, Volume } from "@waggle/swarm-state";
+import { STANDBY_EVERY_LABEL } from "@waggle/swarm-state/internal";
 import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
 import type { DataLedger } from "./data-ledger.ts";
 

@@ -1,12 +1,5 @@
-import {
-  type Change,
-  type ChangeEvent,
-  type Node,
-  type Service,
-  type Task,
-  taskStateRank,
-  type View,
-} from "@waggle/swarm-state";
+import type { Change, ChangeEvent, Node, Service, Task, View } from "@waggle/swarm-state";
+import { taskStateRank } from "@waggle/swarm-state/internal";
 import { checkBlame } from "./blame-checker.ts";
 import { isAssigned, hasEnded, hasSpecOf, isAllowedOn, isWanted, replicaOf } from "./facts.ts";
 import { ScheduleChecker } from "./schedule-checker.ts";

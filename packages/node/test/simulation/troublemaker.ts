@@ -1,9 +1,6 @@
 import type { Random } from "@waggle/simkit";
-import {
-  DATA_DIRECTORY,
-  type SimulatedHost,
-  type SimulatedSwarm,
-} from "../../src/testing/index.ts";
+import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
+import { DATA_DIRECTORY } from "../../src/testing/host.ts";
 import type { DataLedger } from "./data-ledger.ts";
 import { beginShortage } from "./shortage.ts";
 import type { StandbyChecker } from "./standby-checker.ts";

@@ -1,6 +1,7 @@
 import { createRandom } from "@waggle/simkit";
 import type { NetworkUpdate } from "@waggle/swarm-agent";
-import { dependencyKey, type Network, type NetworkMember, type Site } from "@waggle/swarm-state";
+import type { Network, NetworkMember, Site } from "@waggle/swarm-state";
+import { dependencyKey } from "@waggle/swarm-state/internal";
 import { describe, expect, test } from "vitest";
 import { type GossipState, Pipeline } from "./pipeline.ts";
 import { member, relayed, service } from "./relay/samples.ts";

@@ -1,7 +1,8 @@
 import { createExpander, type Task, TemplateError, type TemplateNode } from "@waggle/swarm-state";
 import { unsupported } from "../errors.ts";
 
-export { taskName as taskNameOf, type TemplateNode } from "@waggle/swarm-state";
+export type { TemplateNode } from "@waggle/swarm-state";
+export { taskName as taskNameOf } from "@waggle/swarm-state/internal";
 
 /**
  * Returns a function that expands the texts of a task's spec. It throws ExecutorError

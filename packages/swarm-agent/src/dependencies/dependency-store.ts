@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { type Assignments, type Dependency, dependencyKey } from "@waggle/swarm-state";
-import { orTimeout, sleep } from "@waggle/swarm-state/internal";
+import type { Assignments, Dependency } from "@waggle/swarm-state";
+import { dependencyKey, orTimeout, sleep } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
 import { STORE_CLOSE_MS_MAX } from "../limits.ts";

@@ -1,10 +1,10 @@
+import type { Assignments, Dependency, NetworkMember } from "@waggle/swarm-state";
 import {
-  type Assignments,
-  type Dependency,
   dependencyKey,
-  type NetworkMember,
-} from "@waggle/swarm-state";
-import { hashItem, type ItemHash, NetworkDigest } from "@waggle/swarm-state/internal";
+  hashItem,
+  type ItemHash,
+  NetworkDigest,
+} from "@waggle/swarm-state/internal";
 import { isFile } from "./file-contents.ts";
 
 /** More changes than this are passed on as a complete set, which the node applies in slices. */

@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { type Dependency, dependencyKey } from "@waggle/swarm-state";
+import type { Dependency } from "@waggle/swarm-state";
+import { dependencyKey } from "@waggle/swarm-state/internal";
 import { dependencySchema } from "@waggle/swarm-state/schema";
 import { AgentError } from "../errors.ts";
 import { JOURNAL_CHANGES_CHARS_MIN } from "../limits.ts";

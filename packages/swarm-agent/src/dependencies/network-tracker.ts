@@ -1,4 +1,4 @@
-import { dependencyKey } from "@waggle/swarm-state";
+import { dependencyKey } from "@waggle/swarm-state/internal";
 import type { Network, NetworkMember, NetworkService, Site } from "@waggle/swarm-state";
 
 /** Changes in the networks that this node is connected to. */

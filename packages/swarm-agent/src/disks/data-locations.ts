@@ -1,5 +1,5 @@
-import { type Mount, PIN_VOLUMES_LABEL, type Task } from "@waggle/swarm-state";
-import { dataPathOf } from "@waggle/swarm-state/internal";
+import type { Mount, Task } from "@waggle/swarm-state";
+import { dataPathOf, PIN_VOLUMES_LABEL } from "@waggle/swarm-state/internal";
 import { expanderOf, type TemplateNode } from "../base/templates.ts";
 import type { DataLocation } from "./known-disks.ts";
 

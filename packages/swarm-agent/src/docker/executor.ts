@@ -1,7 +1,7 @@
 import { hostname, uptime } from "node:os";
 import { resolve } from "node:path";
-import { executorFor, STACK_LABEL, type Task } from "@waggle/swarm-state";
-import { runPeriodically } from "@waggle/swarm-state/internal";
+import type { Task } from "@waggle/swarm-state";
+import { executorFor, runPeriodically, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { BundleStore } from "../bundles/bundle-store.ts";
 import { createSystemClock } from "../clock.ts";
 import { KnownDisks } from "../disks/known-disks.ts";

@@ -1,4 +1,3 @@
-export { endAbandonedContainers } from "./abandoned.ts";
 export { createDockerExecutor, type DockerExecutor } from "./executor.ts";
 
 export type { TaskNetwork, TaskNetworks } from "../task-networks.ts";

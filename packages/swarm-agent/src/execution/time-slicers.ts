@@ -1,4 +1,4 @@
-import { type TimeSliceClock, TimeSlicer } from "@waggle/swarm-state/turns";
+import { type TimeSliceClock, TimeSlicer } from "@waggle/swarm-state/internal";
 
 /** Time for which logs are read before yielding to the event loop. */
 const TIME_SLICE_MS = 5;

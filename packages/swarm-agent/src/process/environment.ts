@@ -1,4 +1,5 @@
-import { replicaNumber, type Task } from "@waggle/swarm-state";
+import type { Task } from "@waggle/swarm-state";
+import { replicaNumber } from "@waggle/swarm-state/internal";
 import { expanderOf, type TemplateNode } from "../base/templates.ts";
 import { unsupported } from "../errors.ts";
 import { resourceVariables } from "../execution/resource-variables.ts";

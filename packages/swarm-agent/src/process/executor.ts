@@ -1,14 +1,16 @@
 import { constants, mkdir, readdir } from "node:fs/promises";
 import { hostname, machine } from "node:os";
 import { join, resolve } from "node:path";
+import { expandPlaceholders, taskHostname, TEMPLATES_FEATURE } from "@waggle/swarm-state";
+import type { Task } from "@waggle/swarm-state";
 import {
   executorFor,
-  expandPlaceholders,
-  taskHostname,
-  TEMPLATES_FEATURE,
-} from "@waggle/swarm-state";
-import type { ProcessFeature, Task } from "@waggle/swarm-state";
-import { isOneOff, onAbort, processFeaturesOf, whyNoProcess } from "@waggle/swarm-state/internal";
+  isOneOff,
+  onAbort,
+  type ProcessFeature,
+  processFeaturesOf,
+  whyNoProcess,
+} from "@waggle/swarm-state/internal";
 import { isTaskId } from "../base/task-id.ts";
 import type { TemplateNode } from "../base/templates.ts";
 import { BundleStore } from "../bundles/bundle-store.ts";

@@ -1,4 +1,3 @@
-export { type AbandonedProcesses, endAbandonedProcesses, findAbandonedNodes } from "./abandoned.ts";
 export { createProcessExecutor } from "./executor.ts";
 
 export type { TaskNetwork, TaskNetworks } from "../task-networks.ts";

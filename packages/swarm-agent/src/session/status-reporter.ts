@@ -1,5 +1,5 @@
-import { hasEnded, type StatusReport, taskStateRank, type TaskStatus } from "@waggle/swarm-state";
-import { assert } from "@waggle/swarm-state/internal";
+import { hasEnded, type StatusReport, type TaskStatus } from "@waggle/swarm-state";
+import { assert, taskStateRank } from "@waggle/swarm-state/internal";
 import { type AgentClock, monotonicMs } from "../clock.ts";
 import { REPORTS_IN_FLIGHT_MAX, STATUSES_PER_REPORT_MAX } from "../limits.ts";
 

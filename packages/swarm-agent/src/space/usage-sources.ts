@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { type DiskUse, executorFor, type Task, type TemplateNode } from "@waggle/swarm-state";
-import { isReportedVolume, storeIdOf } from "@waggle/swarm-state/internal";
+import type { DiskUse, Task, TemplateNode } from "@waggle/swarm-state";
+import { executorFor, isReportedVolume, storeIdOf } from "@waggle/swarm-state/internal";
 import { at, listAt, numberAt, textAt } from "../base/json.ts";
 import type { EngineClient } from "../docker/engine/client.ts";
 import { listContainers } from "../docker/engine/containers.ts";

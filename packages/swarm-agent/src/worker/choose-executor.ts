@@ -1,4 +1,5 @@
-import { type ExecutorName, PROCESS_IMAGE, type Task } from "@waggle/swarm-state";
+import type { Task } from "@waggle/swarm-state";
+import { type ExecutorName, PROCESS_IMAGE } from "@waggle/swarm-state/internal";
 import { unsupported } from "../errors.ts";
 import type { Controller, Executor, TaskContext } from "../executor.ts";
 

@@ -1,11 +1,13 @@
 import { posix } from "node:path";
-import { hasEnded, type Mount, STACK_LABEL, type Task, taskName } from "@waggle/swarm-state";
+import { hasEnded, type Mount, type Task } from "@waggle/swarm-state";
 import {
   dataPathOf,
   orAborted,
   orTimeout,
   pathsOverlap,
   sleep,
+  STACK_LABEL,
+  taskName,
 } from "@waggle/swarm-state/internal";
 import { expanderOf, type TemplateNode } from "../base/templates.ts";
 import type { AgentClock } from "../clock.ts";

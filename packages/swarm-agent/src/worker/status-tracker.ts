@@ -1,5 +1,5 @@
-import { type TaskState, taskStateRank, type TaskStatus } from "@waggle/swarm-state";
-import { assert, isPaused } from "@waggle/swarm-state/internal";
+import type { TaskState, TaskStatus } from "@waggle/swarm-state";
+import { assert, isPaused, taskStateRank } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import type { Controller, StepOptions } from "../executor.ts";
 import { ERROR_TEXT_CHARS_MAX } from "../limits.ts";

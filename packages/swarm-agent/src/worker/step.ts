@@ -1,4 +1,5 @@
-import { type DesiredState, type TaskState, taskStateRank } from "@waggle/swarm-state";
+import type { DesiredState, TaskState } from "@waggle/swarm-state";
+import { taskStateRank } from "@waggle/swarm-state/internal";
 
 /** The next action for a task. */
 export type Step =

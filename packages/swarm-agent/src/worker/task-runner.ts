@@ -1,6 +1,6 @@
-import { hasEnded, taskStateRank } from "@waggle/swarm-state";
+import { hasEnded } from "@waggle/swarm-state";
 import type { DesiredState, NodeCondition, Task, TaskStatus } from "@waggle/swarm-state";
-import { Backoff, orAborted, orTimeout, sleep } from "@waggle/swarm-state/internal";
+import { Backoff, orAborted, orTimeout, sleep, taskStateRank } from "@waggle/swarm-state/internal";
 import { type ExecutorError, isExecutorError, textOf } from "../errors.ts";
 import type { Controller, StepOptions } from "../executor.ts";
 import { TERMINATE_TIMEOUT_MS } from "../limits.ts";

@@ -1,6 +1,6 @@
-import { hasEnded, TaskAccessError, taskStateRank } from "@waggle/swarm-state";
+import { hasEnded, TaskAccessError } from "@waggle/swarm-state";
 import type { Assignments, NodeCondition, Task, TaskAccess, TaskStatus } from "@waggle/swarm-state";
-import { isOneOff, isPaused } from "@waggle/swarm-state/internal";
+import { isOneOff, isPaused, taskStateRank } from "@waggle/swarm-state/internal";
 import { isTaskId } from "../base/task-id.ts";
 import type { TemplateNode } from "../base/templates.ts";
 import type { AgentClock } from "../clock.ts";

@@ -1,4 +1,5 @@
-import { type Dependency, dependencyKey, type Site } from "@waggle/swarm-state";
+import type { Dependency, Site } from "@waggle/swarm-state";
+import { dependencyKey } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { STORE_RETRY_MS } from "../../src/dependencies/dependency-cache.ts";
 import {

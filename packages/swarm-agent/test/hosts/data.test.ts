@@ -1,6 +1,7 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { type KeptVolume, type Mount, STACK_LABEL, type Task } from "@waggle/swarm-state";
+import type { KeptVolume, Mount, Task } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import {
   createHosts,
   type Host,

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { endAbandonedProcesses, findAbandonedNodes } from "../../src/process/index.ts";
+import { endAbandonedProcesses, findAbandonedNodes } from "../../src/process/abandoned.ts";
 import { logTexts, never, testExecutor, untilLine } from "../support/processes.ts";
 import { id, testTask } from "../support/tasks.ts";
 

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { STACK_LABEL, type Task } from "@waggle/swarm-state";
+import type { Task } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import type { Executor, RunningContainer } from "../../src/index.ts";
 import { ISOLATED_AFTER_MS, STEP_SILENCE_MS_MAX } from "../../src/limits.ts";
 import { WRITERS_CHECK_MS } from "../../src/worker/earlier-writers.ts";

@@ -1,4 +1,5 @@
-import { type Caller, findArtifact, type UserAction, type View } from "@waggle/swarm-state";
+import type { Caller, UserAction, View } from "@waggle/swarm-state";
+import { findArtifact } from "@waggle/swarm-state/internal";
 import {
   actionSchema,
   callerSchema,

@@ -1,6 +1,5 @@
-import { clusterOf } from "@waggle/swarm-state";
 import type { Change, Cluster, Transaction, View } from "@waggle/swarm-state";
-import { signingRoot } from "@waggle/swarm-state/internal";
+import { clusterOf, signingRoot } from "@waggle/swarm-state/internal";
 import type { LeaderContext, LeaderReconciler } from "../loop/reconcilers.ts";
 import type { CryptoPort } from "../ports/crypto.ts";
 import { AwaitedNodes } from "./awaited-nodes.ts";

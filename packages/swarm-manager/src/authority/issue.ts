@@ -1,6 +1,5 @@
-import { DEFAULT_NODE_CERTIFICATE_MS, hostnameOf } from "@waggle/swarm-state";
 import type { IssuedCertificate, Issuer, Node, Transaction, View } from "@waggle/swarm-state";
-import { signingRoot } from "@waggle/swarm-state/internal";
+import { DEFAULT_NODE_CERTIFICATE_MS, hostnameOf, signingRoot } from "@waggle/swarm-state/internal";
 import { ControlError, precondition } from "../errors.ts";
 import type { CryptoPort, SignedCertificate } from "../ports/crypto.ts";
 import { NODE_CERTIFICATE_MS_MIN, REVOKED_KEYS_MAX } from "./limits.ts";

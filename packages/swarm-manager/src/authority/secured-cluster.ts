@@ -1,10 +1,5 @@
-import {
-  type Cluster,
-  clusterOf,
-  type SwarmAuthority,
-  type SwarmKeys,
-  type View,
-} from "@waggle/swarm-state";
+import type { Cluster, SwarmAuthority, SwarmKeys, View } from "@waggle/swarm-state";
+import { clusterOf } from "@waggle/swarm-state/internal";
 import { precondition } from "../errors.ts";
 import type { CryptoPort } from "../ports/crypto.ts";
 

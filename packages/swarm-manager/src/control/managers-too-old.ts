@@ -1,4 +1,5 @@
-import { hostnameOf, type View } from "@waggle/swarm-state";
+import type { View } from "@waggle/swarm-state";
+import { hostnameOf } from "@waggle/swarm-state/internal";
 import { type ControlError, precondition } from "../errors.ts";
 
 /** The error for a change that needs this state version. It names the managers that lack it. */

@@ -1,4 +1,4 @@
-import { dependencyKey } from "@waggle/swarm-state";
+import { dependencyKey } from "@waggle/swarm-state/internal";
 import type { Change, ChangeEvent, View } from "@waggle/swarm-state";
 import { addTo, deleteFrom } from "../internal/maps.ts";
 import { type AgentFacts, AssignmentSet } from "./assignment-set.ts";

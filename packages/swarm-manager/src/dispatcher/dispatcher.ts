@@ -8,8 +8,7 @@ import {
   type SwarmStore,
   type Trust,
 } from "@waggle/swarm-state";
-import { RESTART_RECORDED, swarmStateVersion } from "@waggle/swarm-state/internal";
-import type { TimeSlicer } from "@waggle/swarm-state/turns";
+import { RESTART_RECORDED, swarmStateVersion, type TimeSlicer } from "@waggle/swarm-state/internal";
 import { roundedSwarmSize, trustOf } from "../authority/node-trust.ts";
 import { type Clock, createTimeSlicer } from "../clock.ts";
 import { deepEqual } from "../internal/deep-equal.ts";

@@ -1,4 +1,4 @@
-import { taskStateRank } from "@waggle/swarm-state";
+import { taskStateRank } from "@waggle/swarm-state/internal";
 import type { Node, NodeStatus, SwarmStore, Transaction } from "@waggle/swarm-state";
 import { ControlError, throwAsControlError } from "../errors.ts";
 import { chunksOf } from "../internal/chunks.ts";

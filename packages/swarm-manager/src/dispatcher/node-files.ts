@@ -1,4 +1,5 @@
-import { dependencyKey, hasEnded } from "@waggle/swarm-state";
+import { hasEnded } from "@waggle/swarm-state";
+import { dependencyKey } from "@waggle/swarm-state/internal";
 import type { Config, Secret, Task, View } from "@waggle/swarm-state";
 import { wasAssigned } from "../planner/task-predicates.ts";
 import { FILE_CHARACTERS_PER_MESSAGE_MAX } from "./limits.ts";

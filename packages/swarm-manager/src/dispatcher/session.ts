@@ -9,8 +9,7 @@ import {
   type SessionHello,
   type Trust,
 } from "@waggle/swarm-state";
-import { isSameTrust } from "@waggle/swarm-state/internal";
-import type { TimeSlicer } from "@waggle/swarm-state/turns";
+import { isSameTrust, type TimeSlicer } from "@waggle/swarm-state/internal";
 import type { Clock } from "../clock.ts";
 import type { Logger } from "../logger.ts";
 import type { AssignmentSet } from "./assignment-set.ts";

@@ -1,6 +1,7 @@
 // Advice on how to change a service. For a service of a stack it names the Compose file, because
 // the next deployment would undo a command.
-import { type Annotations, STACK_LABEL, type Task } from "@waggle/swarm-state";
+import type { Annotations, Task } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 
 export function isOfStack({ labels }: Annotations): boolean {
   return STACK_LABEL in labels;

@@ -1,6 +1,7 @@
-import { findArtifact, type Node, type Service, type View } from "@waggle/swarm-state";
+import type { Node, Service, View } from "@waggle/swarm-state";
 import {
   artifactsOf,
+  findArtifact,
   holdersOf,
   imageCopyOf,
   storedImageDigest,

@@ -1,4 +1,5 @@
-import { clusterOf, type LastBackup } from "@waggle/swarm-state";
+import type { LastBackup } from "@waggle/swarm-state";
+import { clusterOf } from "@waggle/swarm-state/internal";
 import { isBackupLate } from "../rules/backups.ts";
 import { exactTimeText } from "../rules/exact-time.ts";
 import { durationText } from "../rules/format.ts";

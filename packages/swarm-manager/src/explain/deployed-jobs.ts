@@ -1,7 +1,7 @@
 // What the deployments of a stack mean for a task that has ended, and that its restart policy does
 // not replace.
-import { STACK_LABEL, type Task, type View } from "@waggle/swarm-state";
-import { wasInterrupted } from "@waggle/swarm-state/internal";
+import type { Task, View } from "@waggle/swarm-state";
+import { STACK_LABEL, wasInterrupted } from "@waggle/swarm-state/internal";
 import { hadToLeaveNode } from "../planner/restart-policy.ts";
 import { LOST_TASK_WAIT_MS } from "../rules/limits.ts";
 import { deploymentsOf, findStack } from "../rules/stack-members.ts";

@@ -1,4 +1,4 @@
-import { NO_RESOURCES } from "@waggle/swarm-state";
+import { NO_RESOURCES } from "@waggle/swarm-state/internal";
 import type { Node, Task, View } from "@waggle/swarm-state";
 import type { ManagerView } from "../control/api.ts";
 import { LIVENESS_DEFAULTS, withSwarmSettings } from "../liveness/options.ts";

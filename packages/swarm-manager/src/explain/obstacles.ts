@@ -1,4 +1,5 @@
-import { type Annotations, NO_RESOURCES, type Node, portKey, type View } from "@waggle/swarm-state";
+import type { Annotations, Node, View } from "@waggle/swarm-state";
+import { NO_RESOURCES, portKey } from "@waggle/swarm-state/internal";
 import { createConstraintMatcher, parseConstraint } from "../planner/constraints.ts";
 import { freeUnits, unitsOf } from "../planner/generic-resources.ts";
 import { blockingConditionOn } from "../planner/node-conditions.ts";

@@ -1,4 +1,5 @@
-import { clusterOf, issuersOf, type View } from "@waggle/swarm-state";
+import type { View } from "@waggle/swarm-state";
+import { clusterOf, issuersOf } from "@waggle/swarm-state/internal";
 import { expiryTimesOf } from "../rules/routes/certificate-expiry.ts";
 import { exactTimeText } from "../rules/exact-time.ts";
 import { type ExplainContext, problem, type TopicFinding } from "./context.ts";

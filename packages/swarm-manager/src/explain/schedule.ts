@@ -1,5 +1,5 @@
-import { type JobRun, SCHEDULE_LABEL, type SkippedTimes, type View } from "@waggle/swarm-state";
-import { followsCompose, isScaledToZero } from "@waggle/swarm-state/internal";
+import type { JobRun, SkippedTimes, View } from "@waggle/swarm-state";
+import { followsCompose, isScaledToZero, SCHEDULE_LABEL } from "@waggle/swarm-state/internal";
 import { labelOf } from "../rules/schedules/labels.ts";
 import { type ScheduledJob, SKIP_REASONS } from "../rules/schedules/runs.ts";
 import { durationText, namedTask } from "../rules/format.ts";

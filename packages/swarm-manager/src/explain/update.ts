@@ -1,4 +1,5 @@
-import { type Service, STACK_LABEL, type UpdateFailure, type View } from "@waggle/swarm-state";
+import type { Service, UpdateFailure, View } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import { prepareRollback } from "../planner/updater/rollback.ts";
 import { updateConfigOf } from "../planner/updater/update-progress.ts";
 import { findStack, lastGoodOf } from "../rules/stack-members.ts";

@@ -1,6 +1,10 @@
-import { PIN_VOLUMES_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { Node, Task, View, Volume, VolumeMove } from "@waggle/swarm-state";
-import { localVolumesOf, pathOfPin } from "@waggle/swarm-state/internal";
+import {
+  localVolumesOf,
+  pathOfPin,
+  PIN_VOLUMES_LABEL,
+  volumeNamed,
+} from "@waggle/swarm-state/internal";
 import { byAge } from "../planner/replicas.ts";
 import { isLive, wasAssigned } from "../planner/task-predicates.ts";
 import { conflictingCopies } from "../planner/volumes/copies.ts";

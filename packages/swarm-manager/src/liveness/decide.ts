@@ -1,4 +1,5 @@
-import { DEFAULT_NODE_DOWN_MS, DEFAULT_NODE_RESTART_MS, type NodeState } from "@waggle/swarm-state";
+import type { NodeState } from "@waggle/swarm-state";
+import { DEFAULT_NODE_DOWN_MS, DEFAULT_NODE_RESTART_MS } from "@waggle/swarm-state/internal";
 import { DOWN_MESSAGES } from "../planner/causes.ts";
 import type { GossipState } from "../ports/gossip.ts";
 import { type LivenessOptions, silenceMsOf } from "./options.ts";

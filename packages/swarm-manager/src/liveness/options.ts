@@ -1,4 +1,8 @@
-import { clusterOf, DEFAULT_NODE_DOWN_MS, DEFAULT_NODE_RESTART_MS } from "@waggle/swarm-state";
+import {
+  clusterOf,
+  DEFAULT_NODE_DOWN_MS,
+  DEFAULT_NODE_RESTART_MS,
+} from "@waggle/swarm-state/internal";
 import type { View } from "@waggle/swarm-state";
 import { invalid } from "../errors.ts";
 import { HEARTBEAT_GAP_MS, SESSION_SILENCE_MS, SILENCE_SLOWDOWN_MAX } from "./limits.ts";

@@ -1,5 +1,5 @@
-import { type Service, STACK_LABEL, type SwarmStore, type View } from "@waggle/swarm-state";
-import { type Reconciler, WorkQueue } from "@waggle/swarm-state/internal";
+import type { Service, SwarmStore, View } from "@waggle/swarm-state";
+import { type Reconciler, STACK_LABEL, WorkQueue } from "@waggle/swarm-state/internal";
 import type { Clock } from "../clock.ts";
 import type { Logger } from "../logger.ts";
 import type { IssuerPort } from "../ports/issuer.ts";

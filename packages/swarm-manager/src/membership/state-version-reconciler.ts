@@ -1,6 +1,5 @@
-import { clusterOf } from "@waggle/swarm-state";
 import type { Change, SwarmObject, SwarmStore, Transaction, View } from "@waggle/swarm-state";
-import { swarmStateVersion } from "@waggle/swarm-state/internal";
+import { clusterOf, swarmStateVersion } from "@waggle/swarm-state/internal";
 import { type ControlError, invalid } from "../errors.ts";
 import type { LeaderReconciler } from "../loop/reconcilers.ts";
 import type { RaftPort } from "../ports/raft.ts";

@@ -1,4 +1,4 @@
-import { addressKey } from "@waggle/swarm-state";
+import { addressKey } from "@waggle/swarm-state/internal";
 import type { Network, NetworkAddress, Node, View } from "@waggle/swarm-state";
 import { chooseAddress, isAddressTaken } from "../addressing/choose-address.ts";
 import { isRecent, RecentAddresses } from "./recent-addresses.ts";

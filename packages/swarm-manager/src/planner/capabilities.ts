@@ -1,12 +1,14 @@
+import { BUNDLES_FEATURE, TEMPLATES_FEATURE } from "@waggle/swarm-state";
+import type { Node, Service, Task, TaskSpec, View } from "@waggle/swarm-state";
 import {
-  BUNDLES_FEATURE,
+  bundlesOf,
   CLIENT_ADDRESS_LABEL,
   executorFor,
   HOST_ACCESS_FEATURE,
-  TEMPLATES_FEATURE,
-} from "@waggle/swarm-state";
-import type { Node, ProcessFeature, Service, Task, TaskSpec, View } from "@waggle/swarm-state";
-import { bundlesOf, needsHostAccess, processFeaturesOf } from "@waggle/swarm-state/internal";
+  needsHostAccess,
+  type ProcessFeature,
+  processFeaturesOf,
+} from "@waggle/swarm-state/internal";
 import { type Capability, networkNeeds } from "./network-needs.ts";
 import { networksOf } from "./task-networks.ts";
 import { overlayOrRelay } from "./task-relay.ts";

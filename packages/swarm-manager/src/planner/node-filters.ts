@@ -1,11 +1,5 @@
-import {
-  NO_RESOURCES,
-  type Service,
-  type Task,
-  type TaskReason,
-  type VolumeUser,
-} from "@waggle/swarm-state";
-import { taskReasonOf } from "@waggle/swarm-state/internal";
+import type { Service, Task, TaskReason } from "@waggle/swarm-state";
+import { NO_RESOURCES, taskReasonOf, type VolumeUser } from "@waggle/swarm-state/internal";
 import type { AddressAllocator } from "./address-allocator.ts";
 import { capabilitiesFor, isCapable } from "./capabilities.ts";
 import { freeUnits, unitsOf } from "./generic-resources.ts";

@@ -1,4 +1,5 @@
-import { hasEnded, type Node, portKey, type Task, type TaskReason } from "@waggle/swarm-state";
+import { hasEnded, type Node, type Task, type TaskReason } from "@waggle/swarm-state";
+import { portKey } from "@waggle/swarm-state/internal";
 import { addCount } from "../internal/maps.ts";
 import { countUnits, hasUnits, type UsedUnits } from "./generic-resources.ts";
 import { FAULTY_NODE_WINDOW_MS } from "./limits.ts";

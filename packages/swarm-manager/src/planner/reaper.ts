@@ -1,6 +1,11 @@
-import { clusterOf, DEFAULT_TASK_HISTORY_LIMIT, hasEnded, replicaKey } from "@waggle/swarm-state";
+import { hasEnded } from "@waggle/swarm-state";
 import type { Service, Task, View } from "@waggle/swarm-state";
-import { KEPT_RUNS_MAX } from "@waggle/swarm-state/internal";
+import {
+  clusterOf,
+  DEFAULT_TASK_HISTORY_LIMIT,
+  KEPT_RUNS_MAX,
+  replicaKey,
+} from "@waggle/swarm-state/internal";
 import { createPlanBuilder, type PlanBuilder } from "./plan-builder.ts";
 import type { ChangedIds, Planner } from "./planner.ts";
 import { byAge, isResult } from "./replicas.ts";

@@ -1,4 +1,5 @@
-import { addressKey, type Task } from "@waggle/swarm-state";
+import type { Task } from "@waggle/swarm-state";
+import { addressKey } from "@waggle/swarm-state/internal";
 import { RECENT_ADDRESSES_MAX } from "./limits.ts";
 
 /**

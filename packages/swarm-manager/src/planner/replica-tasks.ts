@@ -1,4 +1,5 @@
-import { hasEnded, replicaKey, type StopCause, type Task, type View } from "@waggle/swarm-state";
+import { hasEnded, type StopCause, type Task, type View } from "@waggle/swarm-state";
+import { replicaKey } from "@waggle/swarm-state/internal";
 import { hasReferences } from "../rules/references.ts";
 import { originOf } from "./causes.ts";
 import { STOP_WAIT_MS_MAX } from "./limits.ts";

@@ -1,5 +1,5 @@
-import { replicaKey, type Service, type Task, type View } from "@waggle/swarm-state";
-import { groupBy } from "@waggle/swarm-state/internal";
+import type { Service, Task, View } from "@waggle/swarm-state";
+import { groupBy, replicaKey } from "@waggle/swarm-state/internal";
 import { isFinished } from "./restart-policy.ts";
 import { isLive } from "./task-predicates.ts";
 

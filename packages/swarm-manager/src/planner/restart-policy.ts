@@ -1,8 +1,9 @@
-import { type Task, type TaskState, taskStateRank } from "@waggle/swarm-state";
+import type { Task, TaskState } from "@waggle/swarm-state";
 import {
   followsCompose,
   isOneOff,
   restartConditionOf,
+  taskStateRank,
   wasInterrupted,
 } from "@waggle/swarm-state/internal";
 import { failsOnLoss, isScheduled } from "../rules/schedules/labels.ts";

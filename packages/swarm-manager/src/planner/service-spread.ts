@@ -1,4 +1,5 @@
-import { hostnameOf, type Node, type Service } from "@waggle/swarm-state";
+import type { Node, Service } from "@waggle/swarm-state";
+import { hostnameOf } from "@waggle/swarm-state/internal";
 import { addCount } from "../internal/maps.ts";
 import { attributeOf } from "./constraints.ts";
 import type { UsedNode } from "./node-usage.ts";

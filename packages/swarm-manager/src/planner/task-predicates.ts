@@ -1,4 +1,5 @@
-import { hasEnded, STACK_LABEL, taskStateRank } from "@waggle/swarm-state";
+import { hasEnded } from "@waggle/swarm-state";
+import { STACK_LABEL, taskStateRank } from "@waggle/swarm-state/internal";
 import type {
   Node,
   PortConfig,

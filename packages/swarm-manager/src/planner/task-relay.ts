@@ -1,6 +1,5 @@
-import { executorFor, routesOf } from "@waggle/swarm-state";
 import type { Node, Service, Task, TaskSpec, View } from "@waggle/swarm-state";
-import { offersOverlay, targetPortsOf } from "@waggle/swarm-state/internal";
+import { executorFor, offersOverlay, routesOf, targetPortsOf } from "@waggle/swarm-state/internal";
 import { type Capability, isEncryptedBySwarm } from "./network-needs.ts";
 import { hasPlatform, meetsConstraints } from "./placement.ts";
 import { hasOverlay, networksOf } from "./task-networks.ts";

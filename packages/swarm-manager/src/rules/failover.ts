@@ -1,4 +1,3 @@
-import { STANDBY_FAILOVER_LABEL, STANDBY_MAX_AGE_LABEL } from "@waggle/swarm-state";
 import type {
   Annotations,
   AutomaticFailover,
@@ -7,7 +6,13 @@ import type {
   View,
   Volume,
 } from "@waggle/swarm-state";
-import { dataSourceOf, operationOf, VOLUME_LEASES_FEATURE } from "@waggle/swarm-state/internal";
+import {
+  dataSourceOf,
+  operationOf,
+  STANDBY_FAILOVER_LABEL,
+  STANDBY_MAX_AGE_LABEL,
+  VOLUME_LEASES_FEATURE,
+} from "@waggle/swarm-state/internal";
 import { invalid } from "../errors.ts";
 import { parseDurationMs } from "./durations.ts";
 import { FAILOVER_AGE_MS_MIN, FAILOVER_PAUSE_MS } from "./limits.ts";

@@ -1,4 +1,4 @@
-import { hostnameOf, replicaNumber } from "@waggle/swarm-state";
+import { hostnameOf, replicaNumber } from "@waggle/swarm-state/internal";
 import type { StopCause, Task, View } from "@waggle/swarm-state";
 import { NAMED_NODES_MAX, SHOWN_ERROR_CHARS_MAX } from "./limits.ts";
 

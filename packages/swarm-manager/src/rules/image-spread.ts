@@ -1,5 +1,10 @@
-import { PROCESS_IMAGE, type Service, type Task, taskStateRank } from "@waggle/swarm-state";
-import { bundlesOf, taskReasonOf } from "@waggle/swarm-state/internal";
+import type { Service, Task } from "@waggle/swarm-state";
+import {
+  bundlesOf,
+  PROCESS_IMAGE,
+  taskReasonOf,
+  taskStateRank,
+} from "@waggle/swarm-state/internal";
 
 /**
  * Says how many nodes have a service's image, such as `2 of 6 nodes have the image`. A node counts

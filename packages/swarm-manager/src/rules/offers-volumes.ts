@@ -1,4 +1,5 @@
-import { type Node, VOLUMES_FEATURE } from "@waggle/swarm-state";
+import type { Node } from "@waggle/swarm-state";
+import { VOLUMES_FEATURE } from "@waggle/swarm-state/internal";
 
 /**
  * Whether the node can copy volumes, keep copy stores, and notice a volume that has vanished. That

@@ -1,5 +1,5 @@
-import { type Annotations, type Caller, STACK_LABEL, type View } from "@waggle/swarm-state";
-import { matchesStack } from "@waggle/swarm-state/internal";
+import type { Annotations, Caller, View } from "@waggle/swarm-state";
+import { matchesStack, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { ControlError } from "../errors.ts";
 import { hasMembers } from "./stack-members.ts";
 

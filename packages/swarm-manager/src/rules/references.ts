@@ -1,6 +1,10 @@
-import { findArtifact } from "@waggle/swarm-state";
 import type { ContainerSpec, FileReference, TaskSpec, View } from "@waggle/swarm-state";
-import { artifactsOf, STORED_IMAGE_HOST, storedImageDigest } from "@waggle/swarm-state/internal";
+import {
+  artifactsOf,
+  findArtifact,
+  STORED_IMAGE_HOST,
+  storedImageDigest,
+} from "@waggle/swarm-state/internal";
 import { ControlError, invalid } from "../errors.ts";
 
 /**

@@ -1,4 +1,3 @@
-import { STACK_LABEL } from "@waggle/swarm-state";
 import type {
   Deployment,
   ObjectOf,
@@ -7,7 +6,7 @@ import type {
   StackService,
   View,
 } from "@waggle/swarm-state";
-import { isOneOff } from "@waggle/swarm-state/internal";
+import { isOneOff, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { ControlError } from "../errors.ts";
 import { requireObject } from "../require.ts";
 

@@ -1,11 +1,11 @@
 import {
   PIN_VOLUMES_LABEL,
   STANDBY_EVERY_LABEL,
-  STANDBY_KEEP_LABEL,
   STANDBY_FAILOVER_LABEL,
+  STANDBY_KEEP_LABEL,
   STANDBY_MAX_AGE_LABEL,
   STANDBY_MAX_PAUSE_LABEL,
-} from "@waggle/swarm-state";
+} from "@waggle/swarm-state/internal";
 import type {
   Annotations,
   Change,

@@ -1,5 +1,5 @@
-import { clusterOf, type StandbyCopy, type View, type Volume } from "@waggle/swarm-state";
-import { blockOf, pathOfPin } from "@waggle/swarm-state/internal";
+import type { StandbyCopy, View, Volume } from "@waggle/swarm-state";
+import { blockOf, clusterOf, pathOfPin } from "@waggle/swarm-state/internal";
 import { isFailingOver } from "./failover.ts";
 import { NAMED_VOLUMES_MAX } from "./limits.ts";
 import { newerCopiesOf, copyScanChoices } from "./newer-copies.ts";

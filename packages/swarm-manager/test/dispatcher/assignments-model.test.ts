@@ -1,9 +1,5 @@
-import {
-  createLocalProposer,
-  createSwarmStore,
-  dependencyKey,
-  taskStateRank,
-} from "@waggle/swarm-state";
+import { createLocalProposer, createSwarmStore } from "@waggle/swarm-state";
+import { dependencyKey, taskStateRank } from "@waggle/swarm-state/internal";
 import type {
   Dependency,
   ObjectDraft,

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import type { AgentMessage, SwarmStore, Task, TaskState } from "@waggle/swarm-state";
-import { taskStateRank } from "@waggle/swarm-state";
+import { taskStateRank } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import {
   ControlError,

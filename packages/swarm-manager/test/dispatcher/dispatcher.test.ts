@@ -1,4 +1,5 @@
-import { defaultClusterSpec, dependencyKey, STATE_VERSION } from "@waggle/swarm-state";
+import { defaultClusterSpec, STATE_VERSION } from "@waggle/swarm-state";
+import { dependencyKey } from "@waggle/swarm-state/internal";
 import type { DispatcherMessage } from "@waggle/swarm-state";
 import { beforeEach, describe, expect, test } from "vitest";
 import { settle } from "../support/manual-clock.ts";

@@ -1,4 +1,5 @@
-import { decodeDispatcherMessage, SESSION_MESSAGE_BYTES_MAX } from "@waggle/swarm-state";
+import { decodeDispatcherMessage } from "@waggle/swarm-state";
+import { SESSION_MESSAGE_BYTES_MAX } from "@waggle/swarm-state/internal";
 import type { Dependency, DispatcherMessage, Task } from "@waggle/swarm-state";
 import { describe, expect, test } from "vitest";
 import { framesOf } from "../../src/dispatcher/frames.ts";

@@ -1,5 +1,6 @@
 import * as fc from "fast-check";
-import { TASK_STATES, taskStateRank, type TaskState } from "@waggle/swarm-state";
+import { TASK_STATES, type TaskState } from "@waggle/swarm-state";
+import { taskStateRank } from "@waggle/swarm-state/internal";
 import { describe, expect, test } from "vitest";
 import { createLeaderService, type SessionObserver } from "../../src/index.ts";
 import { create, openStore } from "../support/open-store.ts";

@@ -1,4 +1,8 @@
-import { DEFAULT_RESTART_POLICY, DEFAULT_UPDATE_CONFIG, NO_RESOURCES } from "@waggle/swarm-state";
+import {
+  DEFAULT_RESTART_POLICY,
+  DEFAULT_UPDATE_CONFIG,
+  NO_RESOURCES,
+} from "@waggle/swarm-state/internal";
 import type {
   Placement,
   RestartPolicy,

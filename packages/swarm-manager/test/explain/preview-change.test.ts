@@ -1,4 +1,4 @@
-import { DEFAULT_UPDATE_CONFIG, NO_RESOURCES } from "@waggle/swarm-state";
+import { DEFAULT_UPDATE_CONFIG, NO_RESOURCES } from "@waggle/swarm-state/internal";
 import type { ServiceSpec } from "@waggle/swarm-state";
 import { describe, expect, it } from "vitest";
 import type { ChangePreview, PreviewedTasks, ProposedChange } from "../../src/index.ts";

@@ -1,15 +1,12 @@
 // The variants of the status. A simulation in `@waggle/node` checks its predictions.
+import { type Caller, defaultTaskSpec, type Offsite, type Volume } from "@waggle/swarm-state";
 import {
-  type Caller,
   clusterOf,
-  defaultTaskSpec,
-  type Offsite,
+  OFFSITE_ID,
   SERVE_ROUTES_LABEL,
   STACK_LABEL,
-  type Volume,
   volumeNamed,
-} from "@waggle/swarm-state";
-import { OFFSITE_ID } from "@waggle/swarm-state/internal";
+} from "@waggle/swarm-state/internal";
 import { describe, expect, test } from "vitest";
 import { createControlApi, type ManagerView, type SwarmStatus } from "../../src/index.ts";
 import { NO_OFFSITE_RECORDS } from "../../src/rules/offsite.ts";

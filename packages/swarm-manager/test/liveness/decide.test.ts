@@ -1,6 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { decideNodeLiveness, LIVENESS_DEFAULTS, type NodeFacts } from "../../src/index.ts";
+import { decideNodeLiveness, type NodeFacts } from "../../src/index.ts";
+import { LIVENESS_DEFAULTS } from "../../src/liveness/options.ts";
 import { isBackInReach, outOfReachAtMs } from "../../src/liveness/reachability.ts";
 
 const START = 100_000;

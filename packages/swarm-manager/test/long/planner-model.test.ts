@@ -1,4 +1,4 @@
-import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
+import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state/internal";
 import * as fc from "fast-check";
 import type { Node, Service, UpdateConfig } from "@waggle/swarm-state";
 import { describe, expect, it } from "vitest";

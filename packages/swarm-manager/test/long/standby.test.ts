@@ -1,7 +1,8 @@
 // The labels of standbys, and the choice of a node. The simulations of `@waggle/node` test copies
 // and failovers.
 import { Readable } from "node:stream";
-import { defaultTaskSpec, VOLUMES_FEATURE } from "@waggle/swarm-state";
+import { defaultTaskSpec } from "@waggle/swarm-state";
+import { VOLUMES_FEATURE } from "@waggle/swarm-state/internal";
 import type { CopyRequest, Mount, Node, VolumeAccess } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { createStandbyReconciler } from "../../src/features/volumes/standby/reconciler.ts";

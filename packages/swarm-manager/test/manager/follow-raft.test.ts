@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { createPeerDirectory, type RaftPortEvent } from "../../src/index.ts";
+import type { RaftPortEvent } from "../../src/index.ts";
 import { followRaft } from "../../src/manager/follow-raft.ts";
-import { encodeMemberContext } from "../../src/membership/peer-directory.ts";
+import { createPeerDirectory, encodeMemberContext } from "../../src/membership/peer-directory.ts";
 import { createFakeRaft } from "../support/fake-raft.ts";
 import { openStore } from "../support/open-store.ts";
 import { idOf } from "../support/samples.ts";

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { createPeerDirectory, type JoinRequest, type RaftPort } from "../../src/index.ts";
+import type { JoinRequest, RaftPort } from "../../src/index.ts";
+import { createPeerDirectory } from "../../src/membership/peer-directory.ts";
 import { createJoinService } from "../../src/membership/join-service.ts";
 import { createFakeRaft } from "../support/fake-raft.ts";
 import { createManualClock } from "../support/manual-clock.ts";

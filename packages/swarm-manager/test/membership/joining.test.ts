@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { hostnameOf } from "@waggle/swarm-state";
+import { hostnameOf } from "@waggle/swarm-state/internal";
 import { addNode, initialiseCluster, setManagerMembership, withdrawNode } from "../../src/index.ts";
 import { rejection } from "../support/control.ts";
 import { create, openStore } from "../support/open-store.ts";

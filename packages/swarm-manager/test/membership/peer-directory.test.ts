@@ -1,7 +1,6 @@
 import type { Node } from "@waggle/swarm-state";
 import { describe, expect, it } from "vitest";
-import { createPeerDirectory } from "../../src/index.ts";
-import { encodeMemberContext } from "../../src/membership/peer-directory.ts";
+import { createPeerDirectory, encodeMemberContext } from "../../src/membership/peer-directory.ts";
 import { change as changeObject, create, openStore } from "../support/open-store.ts";
 import { idOf, managerNode, node as workerNode } from "../support/samples.ts";
 

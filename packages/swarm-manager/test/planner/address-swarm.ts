@@ -1,4 +1,3 @@
-import { addressKey, taskStateRank } from "@waggle/swarm-state";
 import type {
   NetworkSpec,
   Node,
@@ -7,7 +6,12 @@ import type {
   Task,
   TaskState,
 } from "@waggle/swarm-state";
-import { addressesOf, holdsAddresses } from "@waggle/swarm-state/internal";
+import {
+  addressesOf,
+  addressKey,
+  holdsAddresses,
+  taskStateRank,
+} from "@waggle/swarm-state/internal";
 import { createControlApi, type ControlApi, initialiseCluster } from "../../src/index.ts";
 import { writePlan } from "../../src/loop/plan-writer.ts";
 import { PlannerQueue } from "../../src/loop/planner-queue.ts";

@@ -1,4 +1,4 @@
-import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
+import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state/internal";
 import type { Node, Placement, Service, ServiceSpec } from "@waggle/swarm-state";
 import { describe, expect, it } from "vitest";
 import { DOWN_MESSAGES } from "../../src/planner/causes.ts";

@@ -1,4 +1,4 @@
-import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
+import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state/internal";
 import type { Node, Service } from "@waggle/swarm-state";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";

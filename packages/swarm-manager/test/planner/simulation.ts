@@ -1,4 +1,4 @@
-import { replicaKey, taskStateRank } from "@waggle/swarm-state";
+import { replicaKey, taskStateRank } from "@waggle/swarm-state/internal";
 import type { Task, TaskState } from "@waggle/swarm-state";
 import { PlannerQueue } from "../../src/loop/planner-queue.ts";
 import { createOrchestrator } from "../../src/planner/orchestrator/orchestrator.ts";

@@ -1,6 +1,6 @@
-import { defaultTaskSpec, VOLUMES_FEATURE } from "@waggle/swarm-state";
+import { defaultTaskSpec } from "@waggle/swarm-state";
 import type { Mount, ServiceSpec, TaskSpec } from "@waggle/swarm-state";
-import { createMove, volumeId } from "@waggle/swarm-state/internal";
+import { createMove, volumeId, VOLUMES_FEATURE } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { isLive } from "../../src/planner/task-predicates.ts";
 import { spec, StagedSwarm } from "../explain/staged-swarm.ts";

@@ -1,7 +1,8 @@
 import type { Volume } from "@waggle/swarm-state";
 import { volumeId } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
-import { initialiseCluster, recoverCluster } from "../../src/index.ts";
+import { initialiseCluster } from "../../src/index.ts";
+import { recoverCluster } from "../../src/recovery/recover-cluster.ts";
 import { otherManagers } from "../../src/internal.ts";
 import { rejection } from "../support/control.ts";
 import { create, openStore } from "../support/open-store.ts";

@@ -1,6 +1,11 @@
 import type { Assignments, Dependency, StaleBuckets, SwarmStore, Task } from "@waggle/swarm-state";
-import { dependencyKey } from "@waggle/swarm-state";
-import { hashItem, inBuckets, NetworkDigest, stateOfMember } from "@waggle/swarm-state/internal";
+import {
+  dependencyKey,
+  hashItem,
+  inBuckets,
+  NetworkDigest,
+  stateOfMember,
+} from "@waggle/swarm-state/internal";
 import type { AssignmentSet } from "../../src/dispatcher/assignment-set.ts";
 import type { AssignmentSource } from "../../src/dispatcher/assignments.ts";
 

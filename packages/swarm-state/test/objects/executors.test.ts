@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { executorFor } from "../../src/index.ts";
+import { executorFor } from "../../src/swarm/objects/executors.ts";
 
 test("only the image name process, with or without its tag, needs no engine", () => {
   expect(["process", "process:latest"].map(executorFor)).toEqual(["process", "process"]);

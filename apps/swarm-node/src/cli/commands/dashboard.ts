@@ -3,7 +3,7 @@ import { isatty } from "node:tty";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { isUserContext, type SshContext } from "@waggle/client/internal";
 import type { DashboardSettings } from "@waggle/node";
-import { DASHBOARD_HOST, DEFAULT_DASHBOARD_PORT } from "@waggle/node/host";
+import { DASHBOARD_HOST, DEFAULT_DASHBOARD_PORT } from "@waggle/node/internal/host";
 import { type CliIo, type FormatOptions, print } from "../../io/cli-io.ts";
 import { loadDashboardPage } from "../../own-files.ts";
 import { type CliCommand, selectContext, withClient } from "../context.ts";

@@ -8,7 +8,7 @@ import {
   restoreDockerSocket,
   sharedSocketOf,
   takeDockerSocket,
-} from "@waggle/node/host";
+} from "@waggle/node/internal/host";
 import type { CliIo } from "../../io/cli-io.ts";
 import type { LogLevel } from "../../logger.ts";
 import { nodeProgram } from "../../own-files.ts";

@@ -1,7 +1,7 @@
 import { join, resolve, sep } from "node:path";
 import { isRoot } from "@waggle/node/internal";
 import type { Command, Option } from "commander";
-import { restoreDockerSocket } from "@waggle/node/host";
+import { restoreDockerSocket } from "@waggle/node/internal/host";
 import { refusal } from "../../errors.ts";
 import type { CliIo } from "../../io/cli-io.ts";
 import { swarmNodeProgram } from "../../own-files.ts";

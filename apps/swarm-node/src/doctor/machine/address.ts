@@ -1,5 +1,5 @@
 import { type Finding, type Host, OPEN_FIREWALLS, systemDisk } from "@waggle/node/internal";
-import { describeLostAddress, isLost, readAddressRecord } from "@waggle/node/maintenance";
+import { describeLostAddress, isLost, readAddressRecord } from "@waggle/node/internal/maintenance";
 import { reportOn } from "./report.ts";
 import type { LocalNodeFacts } from "./local-node-facts.ts";
 

@@ -2,7 +2,7 @@ import type { Finding } from "@waggle/node/internal";
 import { readAuthority, readCertificate, renewalTime } from "@waggle/swarm-identity";
 import { formatAge } from "../../io/output.ts";
 import { messageOf } from "../../errors.ts";
-import type { ManagerProbe } from "@waggle/node/maintenance";
+import type { ManagerProbe } from "@waggle/node/internal/maintenance";
 import { reportOn } from "./report.ts";
 
 /** Remaining validity of the root certificate from which `doctor` warns: 30 days. */

@@ -10,7 +10,7 @@ import {
   parseAddressOption,
   runProgram,
   systemNetwork,
-} from "@waggle/node/maintenance";
+} from "@waggle/node/internal/maintenance";
 import { formatAddress } from "@waggle/transport";
 import { messageOf } from "../../errors.ts";
 import { DOCTOR_MANAGERS_MAX } from "../../limits.ts";

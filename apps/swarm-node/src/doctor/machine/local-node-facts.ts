@@ -1,7 +1,7 @@
 import { createClient, type InfoJson, type VersionJson } from "@waggle/client";
 import { type Finding, systemDisk } from "@waggle/node/internal";
 import { codeOf, messageOf } from "../../errors.ts";
-import { DOCTOR_ANSWER_MS, type Identity, readIdentity } from "@waggle/node/maintenance";
+import { DOCTOR_ANSWER_MS, type Identity, readIdentity } from "@waggle/node/internal/maintenance";
 import { DATA_PATH_PORT } from "./docker-swarm.ts";
 import { reportOn } from "./report.ts";
 

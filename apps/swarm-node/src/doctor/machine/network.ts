@@ -16,7 +16,7 @@ import {
   type ManagerProbe,
   resolveListenAddress,
   systemNetwork,
-} from "@waggle/node/maintenance";
+} from "@waggle/node/internal/maintenance";
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import { codeOf, messageOf } from "../../errors.ts";
 import { DOCTOR_MTU_MIN } from "../../limits.ts";

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { type Finding, isMissingProgram } from "@waggle/node/internal";
-import { runProgram } from "@waggle/node/maintenance";
+import { runProgram } from "@waggle/node/internal/maintenance";
 import { codeOf, messageOf } from "../../errors.ts";
 import { DATA_PATH_PORT, LISTEN_BESIDE_DOCKER } from "./docker-swarm.ts";
 import { reportOn } from "./report.ts";

@@ -12,7 +12,7 @@ import {
 } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { NodeJson, TaskJson } from "@waggle/client";
-import { isDataDirectoryLocked } from "@waggle/node/host";
+import { isDataDirectoryLocked } from "@waggle/node/internal/host";
 import { z } from "zod";
 import { runInProcess as on, tryInProcess } from "../command-in-process.ts";
 

@@ -2,10 +2,11 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { PinnedVolumeJson } from "@waggle/client";
 import { endpoints } from "@waggle/client/internal/endpoints";
 import type { ControlApi } from "@waggle/swarm-manager";
-import { hostnameOf, type Labels } from "@waggle/swarm-state";
+import type { Labels } from "@waggle/swarm-state";
 import {
   chooseCopyMethod,
   dataSourceOf,
+  hostnameOf,
   isVolumeName,
   pathOfPin,
   stagingVolumeName,

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
-import { hostnameOf, type Node, type VolumeAccess } from "@waggle/swarm-state";
-import { pathOfPin } from "@waggle/swarm-state/internal";
+import type { Node, VolumeAccess } from "@waggle/swarm-state";
+import { hostnameOf, pathOfPin } from "@waggle/swarm-state/internal";
 import { requireControl } from "../../control/control.ts";
 import { EngineApiError, unimplemented } from "../../errors.ts";
 import type { Exchange } from "../../http/exchange.ts";

@@ -13,8 +13,8 @@ import type {
   VolumeHistory,
   VolumeView,
 } from "@waggle/swarm-manager";
-import { hostnameOf, type Volume, type VolumeMove } from "@waggle/swarm-state";
-import { blockOf, operationOf, storeVolumeName } from "@waggle/swarm-state/internal";
+import type { Volume, VolumeMove } from "@waggle/swarm-state";
+import { blockOf, hostnameOf, operationOf, storeVolumeName } from "@waggle/swarm-state/internal";
 import { toOptionalTime, toTime } from "../../json/times.ts";
 import { escapeControls } from "../../json/escape-controls.ts";
 

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
-import { hostnameOf, type Node, type TarEntry, TaskAccessError } from "@waggle/swarm-state";
-import { validateArchiveStream } from "@waggle/swarm-state/internal";
+import { type Node, TaskAccessError } from "@waggle/swarm-state";
+import { hostnameOf, type TarEntry, validateArchiveStream } from "@waggle/swarm-state/internal";
 import { escapeControls } from "../../json/escape-controls.ts";
 import { VOLUME_EXPORT_HELD_BYTES } from "../../limits.ts";
 

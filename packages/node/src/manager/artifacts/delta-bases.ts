@@ -7,7 +7,8 @@ import {
   writeIndex,
 } from "@waggle/client/internal/packing";
 import { withPeriodicGc } from "@waggle/swarm-agent/internal";
-import { type BlobReference, findArtifact, type View } from "@waggle/swarm-state";
+import type { BlobReference, View } from "@waggle/swarm-state";
+import { findArtifact } from "@waggle/swarm-state/internal";
 import { NodeError } from "../../base/errors.ts";
 import { BLOB_CHUNK_BYTES } from "../../protocols/blobs/limits.ts";
 import type { BlobFiles } from "./blob-files.ts";

@@ -1,7 +1,8 @@
 import { createServer } from "node:http";
 import type { Socket } from "node:net";
 import { createSecureContext, type SecureContext } from "node:tls";
-import { certificateOf, type KeyedCertificate, type View } from "@waggle/swarm-state";
+import type { KeyedCertificate, View } from "@waggle/swarm-state";
+import { certificateOf } from "@waggle/swarm-state/internal";
 import type { TlsService } from "../users/tls-port.ts";
 import { serveBrowsers, TIMEOUTS } from "./dashboard.ts";
 import { REQUESTS_PER_CONNECTION_MAX } from "./limits.ts";

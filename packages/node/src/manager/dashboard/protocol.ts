@@ -1,7 +1,8 @@
 // The messages that a manager sends to the page, apart from Engine API responses. Times are Unix
 // milliseconds.
 import type { GossipJson, LoadJson, ManagersJson } from "@waggle/engine-api";
-import type { RevisionChange, StandbyStatus } from "@waggle/swarm-manager";
+import type { StandbyStatus } from "@waggle/swarm-manager";
+import type { RevisionChange } from "@waggle/swarm-manager/internal";
 import type {
   Caller,
   Deployment,

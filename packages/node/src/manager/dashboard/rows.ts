@@ -2,23 +2,23 @@ import type { NodeRow, RevisionRow, Rows, ServiceRow, StackRow, TaskRow } from "
 import { imageOfService } from "@waggle/client/internal/images";
 import {
   conditionsOf,
+  executorFor,
+  hostnameOf,
+  jobKey,
   mayComplete,
   portRanges,
+  replicaKey,
+  replicaNumber,
+  SCHEDULE_LABEL,
+  STACK_LABEL,
   wasInterrupted,
 } from "@waggle/swarm-state/internal";
 import {
   type Deployment,
-  executorFor,
   hasEnded,
-  hostnameOf,
-  jobKey,
   type Node,
-  replicaNumber,
-  replicaKey,
-  SCHEDULE_LABEL,
   type Service,
   type Stack,
-  STACK_LABEL,
   type Task,
   type View,
 } from "@waggle/swarm-state";

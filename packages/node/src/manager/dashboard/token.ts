@@ -1,6 +1,7 @@
 import { createHash, createHmac, timingSafeEqual } from "node:crypto";
 import type { Server } from "./protocol.ts";
-import { clusterOf, type User, type View } from "@waggle/swarm-state";
+import type { User, View } from "@waggle/swarm-state";
+import { clusterOf } from "@waggle/swarm-state/internal";
 import type { Credential } from "../users/sessions.ts";
 
 /**

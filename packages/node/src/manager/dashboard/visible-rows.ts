@@ -1,7 +1,8 @@
 // Commands and errors can contain secrets. As in the Engine API, users see them only in their own
 // stacks.
 import { canAccessStack, redactError, redactCause } from "@waggle/engine-api/internal";
-import { type Caller, executorFor, STACK_LABEL, type View } from "@waggle/swarm-state";
+import type { Caller, View } from "@waggle/swarm-state";
+import { executorFor, STACK_LABEL } from "@waggle/swarm-state/internal";
 import type { RevisionDetails, RevisionRow, Rows, ServiceRow, TaskRow } from "./protocol.ts";
 
 /** A request's user, and the state from which its rows come. */

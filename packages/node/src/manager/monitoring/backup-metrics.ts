@@ -4,7 +4,8 @@ import {
   offsiteOf,
   offsiteProblem,
 } from "@waggle/swarm-manager/internal";
-import { type Cluster, clusterOf, type Offsite, type SwarmStore } from "@waggle/swarm-state";
+import type { Cluster, Offsite, SwarmStore } from "@waggle/swarm-state";
+import { clusterOf } from "@waggle/swarm-state/internal";
 import {
   type MetricFamily,
   gauge,

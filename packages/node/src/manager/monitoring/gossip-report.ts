@@ -1,6 +1,7 @@
 import type { GossipJson, NodeNameJson } from "@waggle/engine-api";
 import type { Suspicion } from "@waggle/swarm-manager";
-import { hostnameOf, type View } from "@waggle/swarm-state";
+import type { View } from "@waggle/swarm-state";
+import { hostnameOf } from "@waggle/swarm-state/internal";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
 import { SUSPICIONS_SHOWN_MAX } from "../limits.ts";
 

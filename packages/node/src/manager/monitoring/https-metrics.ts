@@ -1,5 +1,6 @@
 import { describeCertificate, ownCertificateOf } from "@waggle/swarm-manager/internal";
-import { routesOf, type SwarmStore, type View } from "@waggle/swarm-state";
+import type { SwarmStore, View } from "@waggle/swarm-state";
+import { routesOf } from "@waggle/swarm-state/internal";
 import { type MetricFamily, gauge, type MetricSample } from "../../base/metrics-registry.ts";
 
 interface Validity {

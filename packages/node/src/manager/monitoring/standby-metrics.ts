@@ -1,6 +1,7 @@
 import type { StandbyStatus } from "@waggle/swarm-manager";
 import { copyStatusOf } from "@waggle/swarm-manager/internal";
-import { hostnameOf, type SwarmStore } from "@waggle/swarm-state";
+import type { SwarmStore } from "@waggle/swarm-state";
+import { hostnameOf } from "@waggle/swarm-state/internal";
 import {
   type MetricFamily,
   gauge,

@@ -1,12 +1,5 @@
-import {
-  clusterOf,
-  hostnameOf,
-  type Node,
-  type ObjectKind,
-  type Service,
-  type SwarmStore,
-} from "@waggle/swarm-state";
-import { conditionsOf, mayComplete } from "@waggle/swarm-state/internal";
+import type { Node, ObjectKind, Service, SwarmStore } from "@waggle/swarm-state";
+import { clusterOf, conditionsOf, hostnameOf, mayComplete } from "@waggle/swarm-state/internal";
 import {
   byLabel,
   counter,

@@ -1,5 +1,6 @@
 import { type NewGroupOptions, nodeId, recoverGroup, type StateMachine } from "@waggle/raft";
-import { type KnownManager, recoverCluster } from "@waggle/swarm-manager";
+import type { KnownManager } from "@waggle/swarm-manager";
+import { recoverCluster } from "@waggle/swarm-manager/internal";
 import { createSwarmStore } from "@waggle/swarm-state";
 import type { Platform } from "../../base/platform.ts";
 import { type LogKeys, openLog } from "./open-log.ts";

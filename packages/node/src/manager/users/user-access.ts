@@ -1,7 +1,7 @@
 import { createEngineApi, type UsersPort } from "@waggle/engine-api";
 import { authorityFingerprint, createJoinSecret, formatInvitation } from "@waggle/swarm-identity";
-import { type Caller, clusterOf, type NodeDescription, type View } from "@waggle/swarm-state";
-import { sleep } from "@waggle/swarm-state/internal";
+import type { Caller, NodeDescription, View } from "@waggle/swarm-state";
+import { clusterOf, sleep } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../base/clock.ts";
 import type { NodeContext } from "../../base/context.ts";
 import { NodeError } from "../../base/errors.ts";

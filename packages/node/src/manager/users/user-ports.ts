@@ -1,6 +1,6 @@
 import { type Authority, issueHostCertificate } from "@waggle/swarm-identity";
-import { clusterOf, type NodeDescription, type SwarmStore } from "@waggle/swarm-state";
-import { type Reconciler, WorkQueue } from "@waggle/swarm-state/internal";
+import type { NodeDescription, SwarmStore } from "@waggle/swarm-state";
+import { clusterOf, type Reconciler, WorkQueue } from "@waggle/swarm-state/internal";
 import { type Address, formatAddress } from "@waggle/transport";
 import { type Clock, queueClock } from "../../base/clock.ts";
 import type { Conditions } from "../../base/conditions.ts";

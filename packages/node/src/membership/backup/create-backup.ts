@@ -1,5 +1,4 @@
-import { clusterOf } from "@waggle/swarm-state";
-import { swarmStateVersion } from "@waggle/swarm-state/internal";
+import { clusterOf, swarmStateVersion } from "@waggle/swarm-state/internal";
 import { NodeError } from "../../base/errors.ts";
 import { encodeIdentity } from "../../base/identity/identity-file.ts";
 import { parseUnlockKey } from "../../base/identity/autolock.ts";

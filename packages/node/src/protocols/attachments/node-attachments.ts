@@ -2,8 +2,8 @@ import type { AttachmentsPort, PreparedEndpoint, WantedEndpoint } from "@waggle/
 import type { NetworkUpdate } from "@waggle/swarm-agent";
 import type { ContainerAttachments, DockerExecutor, TaskNetwork } from "@waggle/swarm-agent/docker";
 import { createObjectId } from "@waggle/swarm-identity";
-import { type Attachment, dependencyKey, type Network } from "@waggle/swarm-state";
-import { orTimeout, sleep } from "@waggle/swarm-state/internal";
+import type { Attachment, Network } from "@waggle/swarm-state";
+import { dependencyKey, orTimeout, sleep } from "@waggle/swarm-state/internal";
 import type { NodeNetworks } from "../../task-networks/overlay/node-networks.ts";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import { FORMER_NETWORKS_MAX } from "../limits.ts";

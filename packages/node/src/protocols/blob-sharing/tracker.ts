@@ -1,6 +1,6 @@
-import { findArtifact, type SwarmStore } from "@waggle/swarm-state";
+import type { SwarmStore } from "@waggle/swarm-state";
 import { createServer, type Handlers } from "@waggle/swarm-state/calls";
-import { orTimeout, sleep } from "@waggle/swarm-state/internal";
+import { findArtifact, orTimeout, sleep } from "@waggle/swarm-state/internal";
 import type { Connection } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
 import { NodeError } from "../../base/errors.ts";

@@ -1,7 +1,7 @@
 // Which blobs a manager lets a worker have, and how many at a time.
 import { isKeyOfNode, isStandbyImage } from "@waggle/swarm-manager/internal";
-import { findArtifact, hasEnded, type Task, type View } from "@waggle/swarm-state";
-import { artifactsOf } from "@waggle/swarm-state/internal";
+import { hasEnded, type Task, type View } from "@waggle/swarm-state";
+import { artifactsOf, findArtifact } from "@waggle/swarm-state/internal";
 import { NodeError } from "../../base/errors.ts";
 import type { ConnectionHandler } from "../../peer/network/node-network.ts";
 import type { Peer } from "../../peer/network/peer.ts";

@@ -1,5 +1,6 @@
 import { VXLAN_PORT_DEFAULT } from "@waggle/host-network";
-import { clusterOf, type Node } from "@waggle/swarm-state";
+import type { Node } from "@waggle/swarm-state";
+import { clusterOf } from "@waggle/swarm-state/internal";
 import { messageOf, NodeError } from "../../base/errors.ts";
 import type { Finding } from "../../base/finding.ts";
 import { checkDirection } from "./check-direction.ts";

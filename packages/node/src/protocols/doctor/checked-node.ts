@@ -1,4 +1,5 @@
-import { hostnameOf, type Network, type Node, type View } from "@waggle/swarm-state";
+import type { Network, Node, View } from "@waggle/swarm-state";
+import { hostnameOf } from "@waggle/swarm-state/internal";
 import type { Client } from "@waggle/swarm-state/calls";
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import { codeOf, messageOf } from "../../base/errors.ts";

@@ -1,4 +1,5 @@
-import { hostnameOf, TaskAccessError } from "@waggle/swarm-state";
+import { TaskAccessError } from "@waggle/swarm-state";
+import { hostnameOf } from "@waggle/swarm-state/internal";
 import type { Node, VolumeAccess } from "@waggle/swarm-state";
 import { messageOf } from "../../base/errors.ts";
 import { dialNode } from "../../peer/network/dial.ts";

@@ -1,7 +1,7 @@
 import { constants } from "node:fs";
 import { open, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
-import { isObjectId } from "@waggle/swarm-state";
+import { isObjectId } from "@waggle/swarm-state/internal";
 import * as z from "zod";
 
 const id = z.string().refine(isObjectId);

@@ -3,12 +3,12 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { removeAgentMemory } from "@waggle/swarm-agent";
-import { endAbandonedContainers } from "@waggle/swarm-agent/docker";
 import {
-  createProcessExecutor,
+  endAbandonedContainers,
   endAbandonedProcesses,
   findAbandonedNodes,
-} from "@waggle/swarm-agent/process";
+} from "@waggle/swarm-agent/internal";
+import { createProcessExecutor } from "@waggle/swarm-agent/process";
 import { oneAtATime, singleFlight } from "@waggle/swarm-state/internal";
 import type { NodeContext } from "../../base/context.ts";
 import { messageOf } from "../../base/errors.ts";

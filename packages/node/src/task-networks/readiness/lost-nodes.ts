@@ -1,4 +1,4 @@
-import { DEFAULT_NODE_RESTART_MS } from "@waggle/swarm-state";
+import { DEFAULT_NODE_RESTART_MS } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../base/clock.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
 import type { Members } from "../member-index.ts";

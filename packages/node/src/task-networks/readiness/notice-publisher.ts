@@ -1,4 +1,5 @@
-import { type NetworkMember, type Task, taskStateRank } from "@waggle/swarm-state";
+import type { NetworkMember, Task } from "@waggle/swarm-state";
+import { taskStateRank } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../base/clock.ts";
 import { NOTICE_ENTRIES_ANNOUNCED_MAX, NOTICE_PAST_ENTRIES_MAX } from "../limits.ts";
 import { encodeNotice } from "./notice.ts";

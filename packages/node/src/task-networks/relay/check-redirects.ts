@@ -1,5 +1,4 @@
-import type { RouteSpec } from "@waggle/swarm-state";
-import { type RouteCheck, wildcardOf } from "@waggle/swarm-state/internal";
+import { type RouteCheck, type RouteSpec, wildcardOf } from "@waggle/swarm-state/internal";
 
 /**
  * The request that a task receives when a browser follows its redirect. Returns the origin of the

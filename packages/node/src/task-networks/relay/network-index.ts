@@ -1,4 +1,5 @@
-import { type NetworkMember, type NetworkService, portKey } from "@waggle/swarm-state";
+import type { NetworkMember, NetworkService } from "@waggle/swarm-state";
+import { portKey } from "@waggle/swarm-state/internal";
 import { Counts } from "../../base/counts.ts";
 import { Multimap } from "../../base/multimap.ts";
 import type { MemberChange } from "../member-index.ts";

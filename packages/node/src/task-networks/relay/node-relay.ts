@@ -5,11 +5,10 @@ import {
   hasEnded,
   type NodeDescription,
   type RoutePorts,
-  STACK_LABEL,
   type Task,
   type TaskStatus,
 } from "@waggle/swarm-state";
-import { routeChecksOf, sleep } from "@waggle/swarm-state/internal";
+import { routeChecksOf, sleep, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { LOOPBACK } from "../../base/addresses.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Conditions } from "../../base/conditions.ts";

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Address, Changes, Listener, Peer, Target } from "@waggle/relay";
-import { portKey } from "@waggle/swarm-state";
+import { portKey } from "@waggle/swarm-state/internal";
 import type { Network, NetworkService, RoutePorts, Site } from "@waggle/swarm-state";
 import { LOOPBACK } from "../../base/addresses.ts";
 import type { IndexedUpdate, MemberChange } from "../member-index.ts";

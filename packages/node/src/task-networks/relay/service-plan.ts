@@ -1,5 +1,6 @@
 import type { Listener } from "@waggle/relay";
-import { type NetworkService, portKey, type TargetPort } from "@waggle/swarm-state";
+import type { NetworkService, TargetPort } from "@waggle/swarm-state";
+import { portKey } from "@waggle/swarm-state/internal";
 import type { NetworkIndex } from "./network-index.ts";
 
 /** What this node's relay does for one service. */

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
-import type { LiveMessage } from "@waggle/node/dashboard";
+import type { LiveMessage } from "@waggle/node/internal/dashboard";
 import { createEventHistory, type MonitoringPort } from "@waggle/engine-api";
 import { type Cluster, defaultClusterSpec, type SwarmStore } from "@waggle/swarm-state";
 import { describe, expect, onTestFinished, test } from "vitest";

@@ -3,7 +3,7 @@ import { buffer } from "node:stream/consumers";
 import type { PinnedVolumeJson } from "@waggle/client";
 import type { Random } from "@waggle/simkit";
 import { backUpAll } from "../../../src/internal-backups.ts";
-import { formatUnlockKey } from "../../../src/maintenance.ts";
+import { formatUnlockKey } from "../../../src/internal-maintenance.ts";
 import { EPOCH_MS } from "../../../src/testing/host.ts";
 import type { SimulatedHost } from "../../../src/testing/index.ts";
 import { SHOP } from "../shop.ts";

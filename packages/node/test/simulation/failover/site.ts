@@ -1,5 +1,6 @@
 import type { DeployRequest, Finding } from "@waggle/swarm-manager";
-import { type NodeSpec, type Volume, volumeNamed } from "@waggle/swarm-state";
+import type { NodeSpec, Volume } from "@waggle/swarm-state";
+import { volumeNamed } from "@waggle/swarm-state/internal";
 import { createSimulatedSwarm } from "../../../src/testing/index.ts";
 import type {
   SimulatedHost,

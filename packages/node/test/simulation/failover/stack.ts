@@ -7,7 +7,7 @@ import {
   STANDBY_FAILOVER_LABEL,
   STANDBY_KEEP_LABEL,
   STANDBY_MAX_AGE_LABEL,
-} from "@waggle/swarm-state";
+} from "@waggle/swarm-state/internal";
 import type { RestartPolicy, ServiceSpec } from "@waggle/swarm-state";
 import { networkSpec } from "../service-specs.ts";
 import { serviceOf, volume } from "../shop.ts";

@@ -1,4 +1,8 @@
-import { STANDBY_EVERY_LABEL, STANDBY_FAILOVER_LABEL, volumeNamed } from "@waggle/swarm-state";
+import {
+  STANDBY_EVERY_LABEL,
+  STANDBY_FAILOVER_LABEL,
+  volumeNamed,
+} from "@waggle/swarm-state/internal";
 import type { Labels, ServiceSpec, Task, Volume } from "@waggle/swarm-state";
 import { createSimulatedSwarm } from "../../../src/testing/index.ts";
 import type {

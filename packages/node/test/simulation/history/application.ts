@@ -2,7 +2,11 @@
 // a scheduled job.
 import type { Random } from "@waggle/simkit";
 import type { StackSpec } from "@waggle/swarm-manager";
-import { SCHEDULE_LABEL, STANDBY_EVERY_LABEL, STANDBY_KEEP_LABEL } from "@waggle/swarm-state";
+import {
+  SCHEDULE_LABEL,
+  STANDBY_EVERY_LABEL,
+  STANDBY_KEEP_LABEL,
+} from "@waggle/swarm-state/internal";
 import type { StackService } from "@waggle/swarm-state";
 import type { ProgramEvent, SimulatedHost } from "../../../src/testing/index.ts";
 import { serviceOf, volume } from "../shop.ts";

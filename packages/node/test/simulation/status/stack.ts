@@ -1,12 +1,12 @@
 // A random stack, whose services differ in all that decides whether they survive a machine.
 import type { Random } from "@waggle/simkit";
 import type { StackSpec } from "@waggle/swarm-manager";
+import type { ServiceSpec } from "@waggle/swarm-state";
 import {
   PIN_VOLUMES_LABEL,
-  type ServiceSpec,
   STANDBY_EVERY_LABEL,
   STANDBY_FAILOVER_LABEL,
-} from "@waggle/swarm-state";
+} from "@waggle/swarm-state/internal";
 import { networkSpec } from "../service-specs.ts";
 import { serviceOf, volume } from "../shop.ts";
 

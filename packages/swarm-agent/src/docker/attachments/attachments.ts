@@ -1,5 +1,5 @@
-import { addressKey, type AttachedContainer, type Attachment } from "@waggle/swarm-state";
-import { Backoff, runPeriodically } from "@waggle/swarm-state/internal";
+import type { AttachedContainer, Attachment } from "@waggle/swarm-state";
+import { addressKey, Backoff, runPeriodically } from "@waggle/swarm-state/internal";
 import { at, textAt } from "../../base/json.ts";
 import { textOf } from "../../errors.ts";
 import { endpointsOf } from "../container/endpoints.ts";

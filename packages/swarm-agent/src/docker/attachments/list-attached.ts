@@ -1,4 +1,5 @@
-import { type AttachedContainer, isObjectId } from "@waggle/swarm-state";
+import type { AttachedContainer } from "@waggle/swarm-state";
+import { isObjectId } from "@waggle/swarm-state/internal";
 import { at, entriesAt, listAt, textAt } from "../../base/json.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { TASK_LABEL } from "../labels.ts";

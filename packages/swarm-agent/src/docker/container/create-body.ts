@@ -1,6 +1,10 @@
-import { DEFAULT_STOP_SIGNAL } from "@waggle/swarm-state";
 import type { ContainerSpec, HealthCheck, Labels, Task } from "@waggle/swarm-state";
-import { EXPLICIT_SIGTERM, isOneOff, macOf } from "@waggle/swarm-state/internal";
+import {
+  DEFAULT_STOP_SIGNAL,
+  EXPLICIT_SIGTERM,
+  isOneOff,
+  macOf,
+} from "@waggle/swarm-state/internal";
 import { expanderOf, taskNameOf } from "../../base/templates.ts";
 import { checkOf } from "../../execution/health-rules.ts";
 import { resourceVariables } from "../../execution/resource-variables.ts";

@@ -2,8 +2,7 @@ import { closeSync, constants, fstatSync, mkdirSync, openSync, readlinkSync } fr
 import { basename, normalize } from "node:path";
 import { Readable } from "node:stream";
 import { finished } from "node:stream/promises";
-import type { TarEntry } from "@waggle/swarm-state";
-import { validateArchiveStream } from "@waggle/swarm-state/internal";
+import { type TarEntry, validateArchiveStream } from "@waggle/swarm-state/internal";
 import { systemCodeOf } from "../../errors.ts";
 import { DISK_PROGRAM_TIMEOUT_MS } from "../../limits.ts";
 import { runProgram } from "../../system/run-program.ts";

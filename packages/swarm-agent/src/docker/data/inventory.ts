@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { type NodeVolume, type NodeVolumes, STACK_LABEL } from "@waggle/swarm-state";
+import type { NodeVolume, NodeVolumes } from "@waggle/swarm-state";
 import {
   isReportedVolume,
   isVolumeName,
@@ -7,6 +7,7 @@ import {
   type PeriodicWork,
   runPeriodically,
   sleep,
+  STACK_LABEL,
   storeIdOf,
 } from "@waggle/swarm-state/internal";
 import { textAt } from "../../base/json.ts";

@@ -2,7 +2,8 @@
 // Compose.
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
-import { type KeptVolume, type Mount, STACK_LABEL, type Task } from "@waggle/swarm-state";
+import type { KeptVolume, Mount, Task } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import { entriesAt, textAt } from "../../base/json.ts";
 import { expanderOf, type TemplateNode } from "../../base/templates.ts";
 import { referencedFiles } from "../../files/referenced-files.ts";

@@ -1,14 +1,16 @@
 import { machine, platform } from "node:os";
 import {
-  ENGINE_PLATFORM_FEATURE,
   type EnginePlugin,
   type GenericResource,
-  HOST_ACCESS_FEATURE,
   type NodeVolumes,
   TEMPLATES_FEATURE,
-  VOLUMES_FEATURE,
 } from "@waggle/swarm-state";
-import { UNREAD_FEATURES } from "@waggle/swarm-state/internal";
+import {
+  ENGINE_PLATFORM_FEATURE,
+  HOST_ACCESS_FEATURE,
+  UNREAD_FEATURES,
+  VOLUMES_FEATURE,
+} from "@waggle/swarm-state/internal";
 import { at, listAt, numberAt, textAt } from "../../base/json.ts";
 import type { ExecutorDescription } from "../../executor.ts";
 import type { EngineClient } from "./client.ts";

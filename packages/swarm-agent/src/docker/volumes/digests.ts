@@ -1,7 +1,11 @@
 import { createHash } from "node:crypto";
 import { lstat, opendir, readlink } from "node:fs/promises";
-import type { TarEntry, TarVisitor } from "@waggle/swarm-state";
-import { TAR_BLOCK_BYTES, validateArchiveStream } from "@waggle/swarm-state/internal";
+import {
+  TAR_BLOCK_BYTES,
+  type TarEntry,
+  type TarVisitor,
+  validateArchiveStream,
+} from "@waggle/swarm-state/internal";
 import { VOLUME_CHECKSUM_STEP_BYTES } from "../limits.ts";
 import { packFolder } from "./tar.ts";
 

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { pipeline } from "node:stream/promises";
-import { type TarEntry, TaskAccessError } from "@waggle/swarm-state";
-import { validateArchiveStream } from "@waggle/swarm-state/internal";
+import { TaskAccessError } from "@waggle/swarm-state";
+import { type TarEntry, validateArchiveStream } from "@waggle/swarm-state/internal";
 import { VOLUME_TAR_OUTPUT_MAX } from "../limits.ts";
 
 /**

@@ -1,6 +1,5 @@
-import { addressKey, hostnameOf } from "@waggle/swarm-state";
 import type { Attachment, Network, Node, Transaction, View } from "@waggle/swarm-state";
-import { formatIpv4, parseIpv4 } from "@waggle/swarm-state/internal";
+import { addressKey, formatIpv4, hostnameOf, parseIpv4 } from "@waggle/swarm-state/internal";
 import {
   attachedContainerSchema,
   attachmentSchema,

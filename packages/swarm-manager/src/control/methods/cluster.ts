@@ -1,4 +1,5 @@
-import { type Cluster, clusterOf, type Transaction, type View } from "@waggle/swarm-state";
+import type { Cluster, Transaction, View } from "@waggle/swarm-state";
+import { clusterOf } from "@waggle/swarm-state/internal";
 import {
   clusterSchema,
   clusterSpecSchema,

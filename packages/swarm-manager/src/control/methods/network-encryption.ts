@@ -1,4 +1,4 @@
-import { clusterOf } from "@waggle/swarm-state";
+import { clusterOf } from "@waggle/swarm-state/internal";
 import type { NetworkSpec, Node, Transaction, View } from "@waggle/swarm-state";
 import { precondition } from "../../errors.ts";
 import { hasOverlay } from "../../planner/task-networks.ts";

@@ -1,10 +1,11 @@
-import { DEFAULT_ADDRESS_POOL, hostnameOf } from "@waggle/swarm-state";
 import type { AddressPool, Network, NetworkSpec, View } from "@waggle/swarm-state";
 import {
+  DEFAULT_ADDRESS_POOL,
   findFullBlock,
   findHostRoute,
   findNetworkIn,
   hasNodeAddressIn,
+  hostnameOf,
 } from "@waggle/swarm-state/internal";
 import { chooseSubnet } from "../../addressing/choose-subnet.ts";
 import { formatSubnet, parseSubnet, type Subnet } from "../../addressing/ipv4.ts";

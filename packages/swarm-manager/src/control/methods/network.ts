@@ -1,4 +1,5 @@
-import { hasEnded, textKeys } from "@waggle/swarm-state";
+import { hasEnded } from "@waggle/swarm-state";
+import { textKeys } from "@waggle/swarm-state/internal";
 import type {
   Network,
   NetworkSpec,

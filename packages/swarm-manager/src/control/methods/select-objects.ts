@@ -1,4 +1,4 @@
-import { hostnameOf, taskName } from "@waggle/swarm-state";
+import { hostnameOf, taskName } from "@waggle/swarm-state/internal";
 import type { Labels, ObjectOf, View } from "@waggle/swarm-state";
 import type { ObjectSelection } from "../api.ts";
 import { byId, readList, withAnyKey, withIdPrefix, withNamePrefix } from "./read-list.ts";

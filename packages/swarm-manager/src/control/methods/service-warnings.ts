@@ -1,5 +1,11 @@
-import { executorFor, type ProcessFeature, type ServiceSpec, type View } from "@waggle/swarm-state";
-import { followsCompose, readRouteLabels, targetPortsOf } from "@waggle/swarm-state/internal";
+import type { ServiceSpec, View } from "@waggle/swarm-state";
+import {
+  executorFor,
+  followsCompose,
+  type ProcessFeature,
+  readRouteLabels,
+  targetPortsOf,
+} from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../../planner/placement.ts";
 import { canUseRelay, fitsOverlayNode } from "../../planner/task-relay.ts";
 import { usesIngress } from "../../rules/endpoints/allocate.ts";

@@ -1,6 +1,6 @@
-import { isStoreError, taskName } from "@waggle/swarm-state";
+import { isStoreError } from "@waggle/swarm-state";
 import type { StateFork, SwarmStore, Task, View } from "@waggle/swarm-state";
-import { oneAtATime, shownDesiredState } from "@waggle/swarm-state/internal";
+import { oneAtATime, shownDesiredState, taskName } from "@waggle/swarm-state/internal";
 import { type Clock, yieldToEventLoop } from "../../clock.ts";
 import { isInCurrentRun } from "../../planner/replicas.ts";
 import { isTaskDirty } from "../../planner/dirty-tasks.ts";

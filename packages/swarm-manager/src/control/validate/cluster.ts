@@ -1,5 +1,6 @@
 import { isIP } from "node:net";
-import { type AddressPool, type ClusterSpec, DEFAULT_CLUSTER_NAME } from "@waggle/swarm-state";
+import type { AddressPool, ClusterSpec } from "@waggle/swarm-state";
+import { DEFAULT_CLUSTER_NAME } from "@waggle/swarm-state/internal";
 import { overlaps, parseSubnet, type Subnet } from "../../addressing/ipv4.ts";
 import { NODE_CERTIFICATE_MS_MIN } from "../../authority/limits.ts";
 import { reservedRangeIn } from "../../addressing/reserved-ranges.ts";

@@ -1,6 +1,5 @@
-import { executorFor } from "@waggle/swarm-state";
 import type { ContainerSpec, Device, HealthCheck, Mount } from "@waggle/swarm-state";
-import { bundlesOf } from "@waggle/swarm-state/internal";
+import { bundlesOf, executorFor } from "@waggle/swarm-state/internal";
 import { invalid } from "../../errors.ts";
 import { isImageReference, validateDuration } from "./values.ts";
 

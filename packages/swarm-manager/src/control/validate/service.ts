@@ -1,4 +1,5 @@
-import { CLIENT_ADDRESS_LABEL, type ServiceSpec, type UpdateConfig } from "@waggle/swarm-state";
+import type { ServiceSpec, UpdateConfig } from "@waggle/swarm-state";
+import { CLIENT_ADDRESS_LABEL } from "@waggle/swarm-state/internal";
 import { invalid } from "../../errors.ts";
 import { validateAcceptedRisks } from "../../rules/accepted-risks.ts";
 import { PROXY_PROTOCOL_LABEL } from "../../rules/endpoints/allocate.ts";

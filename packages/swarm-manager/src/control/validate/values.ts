@@ -1,4 +1,4 @@
-import { PROCESS_IMAGE } from "@waggle/swarm-state";
+import { PROCESS_IMAGE } from "@waggle/swarm-state/internal";
 import { isDnsName } from "../../addressing/dns-name.ts";
 import { invalid } from "../../errors.ts";
 import {

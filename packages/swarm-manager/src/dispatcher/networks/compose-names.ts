@@ -1,5 +1,5 @@
-import { type ServiceSpec, STACK_LABEL, type Task } from "@waggle/swarm-state";
-import { followsCompose } from "@waggle/swarm-state/internal";
+import type { ServiceSpec, Task } from "@waggle/swarm-state";
+import { followsCompose, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { isDnsName } from "../../addressing/dns-name.ts";
 
 /**

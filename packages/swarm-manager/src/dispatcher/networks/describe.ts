@@ -1,26 +1,26 @@
 import {
-  CLIENT_ADDRESS_LABEL,
   type NetworkAddress,
   type NetworkMember,
   type NetworkService,
   type Node,
   type NodeDescription,
-  routesOf,
   type Service,
   type SwarmObject,
   type Task,
   taskHostname,
-  taskName,
   type View,
 } from "@waggle/swarm-state";
 import {
+  CLIENT_ADDRESS_LABEL,
   directNetworkOf,
   followsCompose,
   holdsAddresses,
   isOneOff,
   type NetworkItem,
   routedPortsOf,
+  routesOf,
   targetPortsOf,
+  taskName,
 } from "@waggle/swarm-state/internal";
 import { isDnsName } from "../../addressing/dns-name.ts";
 import { hostOf } from "../../addressing/host-port.ts";

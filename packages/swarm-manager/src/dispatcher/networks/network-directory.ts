@@ -1,14 +1,13 @@
-import {
-  type Change,
-  type Dependency,
-  dependencyKey,
-  type Network,
-  type NetworkMember,
-  type ObjectKind,
-  type SwarmObject,
-  type View,
+import type {
+  Change,
+  Dependency,
+  Network,
+  NetworkMember,
+  ObjectKind,
+  SwarmObject,
+  View,
 } from "@waggle/swarm-state";
-import type { NetworkItem } from "@waggle/swarm-state/internal";
+import { dependencyKey, type NetworkItem } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { describeSite, hostsOfChange, routedHosts } from "../../rules/routes/sites.ts";
 import { NETWORK_CONTENTS_KEPT_MAX } from "../limits.ts";

@@ -1,6 +1,7 @@
 // Which problems follow from a lost node. It may stay in the swarm for months, so only what it
 // still causes counts.
-import { type Node, type Service, STACK_LABEL, type Task, type View } from "@waggle/swarm-state";
+import type { Node, Service, Task, View } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import { isJob } from "../../control/methods/service.ts";
 import type { Finding } from "../../explain/explanation.ts";
 import { meetsConstraints } from "../../planner/placement.ts";

@@ -1,4 +1,5 @@
-import { clusterOf, type OpenAlert, type Transaction } from "@waggle/swarm-state";
+import type { OpenAlert, Transaction } from "@waggle/swarm-state";
+import { clusterOf } from "@waggle/swarm-state/internal";
 import { isFailingOver } from "../../rules/failover.ts";
 import { usableCopyOf } from "../../rules/standby.ts";
 import { isNodeLost } from "../../rules/volume-advice.ts";

@@ -1,5 +1,6 @@
 // Findings about what expires or runs out in the swarm as a whole.
-import { clusterOf, DEFAULT_ADDRESS_POOL, routesOf, type View } from "@waggle/swarm-state";
+import type { View } from "@waggle/swarm-state";
+import { clusterOf, DEFAULT_ADDRESS_POOL, routesOf } from "@waggle/swarm-state/internal";
 import { parseSubnet } from "../../addressing/ipv4.ts";
 import { countFreeSubnets } from "../../control/methods/network-subnet.ts";
 import { capacityFindings, networkCapacityFindings, type Usage } from "../../explain/capacity.ts";

@@ -1,5 +1,5 @@
-import { findArtifact, type Transaction } from "@waggle/swarm-state";
-import { artifactIdOf, holdersOf } from "@waggle/swarm-state/internal";
+import type { Transaction } from "@waggle/swarm-state";
+import { artifactIdOf, findArtifact, holdersOf } from "@waggle/swarm-state/internal";
 import { blobReferenceSchema, digestSchema, flag, list, record } from "@waggle/swarm-state/schema";
 import type { WriteMethods } from "../../control/method.ts";
 import { invalid, precondition } from "../../errors.ts";

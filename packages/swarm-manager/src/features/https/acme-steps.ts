@@ -1,4 +1,3 @@
-import { certificateOf, issuersOf } from "@waggle/swarm-state";
 import type {
   AcmeAccount,
   Certificate,
@@ -6,7 +5,7 @@ import type {
   SwarmStore,
   Transaction,
 } from "@waggle/swarm-state";
-import { backoffMs, withDeadline } from "@waggle/swarm-state/internal";
+import { backoffMs, certificateOf, issuersOf, withDeadline } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../clock.ts";
 import type { Logger } from "../../logger.ts";
 import type { AcmePort, IssuerPort } from "../../ports/issuer.ts";

@@ -1,4 +1,5 @@
-import { certificateOf, issuersOf, type Transaction } from "@waggle/swarm-state";
+import type { Transaction } from "@waggle/swarm-state";
+import { certificateOf, issuersOf } from "@waggle/swarm-state/internal";
 import { flag, optional, record } from "@waggle/swarm-state/schema";
 import { anyText } from "../../requests.ts";
 import { forAccount, rateLimitedUntilMs } from "./order-rate-limits.ts";

@@ -1,4 +1,4 @@
-import { certificateOf, issuersOf } from "@waggle/swarm-state";
+import { certificateOf, issuersOf } from "@waggle/swarm-state/internal";
 import type { AcmeAccount, Certificate, KeyedCertificate, View } from "@waggle/swarm-state";
 import {
   forAccount,

@@ -1,5 +1,11 @@
-import { certificateOf, type Change, issuersOf, STACK_LABEL, type View } from "@waggle/swarm-state";
-import type { BackoffRange, QueuePosition } from "@waggle/swarm-state/internal";
+import type { Change, View } from "@waggle/swarm-state";
+import {
+  type BackoffRange,
+  certificateOf,
+  issuersOf,
+  type QueuePosition,
+  STACK_LABEL,
+} from "@waggle/swarm-state/internal";
 import type { LeaderContext, LeaderReconciler, ExplainSubject } from "../../loop/reconcilers.ts";
 import type { IssuerPort } from "../../ports/issuer.ts";
 import { advanceOrder, pollRenewalWindow, beginOrder, type RetryDelay } from "./acme-steps.ts";

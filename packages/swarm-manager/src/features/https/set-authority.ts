@@ -1,5 +1,5 @@
-import { type AcmeAccount, issuersOf } from "@waggle/swarm-state";
-import { withDeadline } from "@waggle/swarm-state/internal";
+import type { AcmeAccount } from "@waggle/swarm-state";
+import { issuersOf, withDeadline } from "@waggle/swarm-state/internal";
 import type { ControlContext } from "../../control/method.ts";
 import { ControlError, invalid, isControlError, precondition } from "../../errors.ts";
 import type { AcmePort, IssuerPort } from "../../ports/issuer.ts";

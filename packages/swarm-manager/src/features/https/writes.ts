@@ -1,4 +1,4 @@
-import { certificateOf, issuersOf } from "@waggle/swarm-state";
+import { certificateOf, issuersOf } from "@waggle/swarm-state/internal";
 import type { Certificate, Issuers, Transaction } from "@waggle/swarm-state";
 import type { CertificateAndKey } from "../../ports/crypto.ts";
 import type { IssuerPort } from "../../ports/issuer.ts";

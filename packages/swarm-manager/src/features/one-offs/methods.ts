@@ -1,6 +1,5 @@
-import { STACK_LABEL } from "@waggle/swarm-state";
 import type { Service, ServiceSpec, TerminalSize, Transaction, View } from "@waggle/swarm-state";
-import { isOneOff, ONE_OFF_LABEL } from "@waggle/swarm-state/internal";
+import { isOneOff, ONE_OFF_LABEL, STACK_LABEL } from "@waggle/swarm-state/internal";
 import {
   flag,
   integer,

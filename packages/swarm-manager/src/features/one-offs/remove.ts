@@ -1,4 +1,5 @@
-import { type Service, STACK_LABEL, type Transaction } from "@waggle/swarm-state";
+import type { Service, Transaction } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import { contentOf, deploymentsOf, FILE_KINDS, findStack } from "../../rules/stack-members.ts";
 import { isManaged } from "../stacks/files.ts";
 import { hasUsers, isInUse } from "../stacks/remove.ts";

@@ -1,17 +1,15 @@
-import {
-  defaultServiceSpec,
-  executorFor,
-  PIN_VOLUMES_LABEL,
-  STACK_LABEL,
-} from "@waggle/swarm-state";
+import { defaultServiceSpec } from "@waggle/swarm-state";
 import type { ContainerSpec, Labels, Mount, ServiceSpec, Task, View } from "@waggle/swarm-state";
 import {
   COMPOSE_LABEL,
+  executorFor,
   IMAGE_LABEL,
   ONE_OFF_LABEL,
   ONE_OFF_SIZE_LABEL,
+  PIN_VOLUMES_LABEL,
   PULL_POLICY_LABEL,
   READ_PATHS_LABEL,
+  STACK_LABEL,
 } from "@waggle/swarm-state/internal";
 import { NAME_LENGTH_MAX } from "../../control/limits.ts";
 import { isJob } from "../../control/methods/service.ts";

@@ -1,4 +1,5 @@
-import { type Node, type NodeDescription, routesOf, type Service } from "@waggle/swarm-state";
+import type { Node, NodeDescription, Service } from "@waggle/swarm-state";
+import { routesOf } from "@waggle/swarm-state/internal";
 import { type ExplainContext, problem } from "../../explain/context.ts";
 import type { Finding } from "../../explain/explanation.ts";
 import { pluralize, nodeNames } from "../../rules/format.ts";

@@ -1,6 +1,10 @@
-import { portKey, SERVE_ROUTES_LABEL } from "@waggle/swarm-state";
 import type { Node, RoutePorts, View } from "@waggle/swarm-state";
-import { conditionsOf, routePortsOf } from "@waggle/swarm-state/internal";
+import {
+  conditionsOf,
+  portKey,
+  routePortsOf,
+  SERVE_ROUTES_LABEL,
+} from "@waggle/swarm-state/internal";
 import { hostOf } from "../../addressing/host-port.ts";
 import { type ExplainContext, problem } from "../../explain/context.ts";
 import type { Finding } from "../../explain/explanation.ts";

@@ -1,5 +1,5 @@
-import { routesOf, type Service, type View } from "@waggle/swarm-state";
-import { readRouteLabels } from "@waggle/swarm-state/internal";
+import type { Service, View } from "@waggle/swarm-state";
+import { readRouteLabels, routesOf } from "@waggle/swarm-state/internal";
 import { type ExplainContext, info, problem } from "../../explain/context.ts";
 import type { Finding } from "../../explain/explanation.ts";
 import { type OwnCertificate, ownCertificateOf, routesOfHost } from "../../rules/routes/sites.ts";

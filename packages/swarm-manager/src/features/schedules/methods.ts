@@ -1,5 +1,5 @@
-import { type JobRun, STACK_LABEL, type View } from "@waggle/swarm-state";
-import { isScaledToZero, openRunOf } from "@waggle/swarm-state/internal";
+import type { JobRun, View } from "@waggle/swarm-state";
+import { isScaledToZero, openRunOf, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { flag, jobRunSchema, record } from "@waggle/swarm-state/schema";
 import { requireOwner } from "../../rules/ownership.ts";
 import { createTimeSlicer } from "../../clock.ts";

@@ -1,5 +1,5 @@
-import { jobKey, type Task, type View } from "@waggle/swarm-state";
-import { isScaledToZero } from "@waggle/swarm-state/internal";
+import type { Task, View } from "@waggle/swarm-state";
+import { isScaledToZero, jobKey } from "@waggle/swarm-state/internal";
 import { modeOf } from "../../planner/modes/mode-of.ts";
 import { groupReplicas, isInCurrentRun, isPresent, isResult } from "../../planner/replicas.ts";
 import { endedByItself } from "../../planner/restart-policy.ts";

@@ -1,10 +1,5 @@
-import {
-  type Deployment,
-  type Stack,
-  STACK_LABEL,
-  type Transaction,
-  type View,
-} from "@waggle/swarm-state";
+import type { Deployment, Stack, Transaction, View } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import { runsImmediately } from "../../control/methods/service.ts";
 import { deploymentOfRun, isUntouched } from "../../rules/revision-runs.ts";
 import { cancelJobs } from "./earlier-jobs.ts";

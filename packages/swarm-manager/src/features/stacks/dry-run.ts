@@ -1,4 +1,4 @@
-import { routesOf } from "@waggle/swarm-state";
+import { routesOf } from "@waggle/swarm-state/internal";
 import type { NetworkSpec, Service, StackService, View } from "@waggle/swarm-state";
 import { isJob, runsImmediately } from "../../control/methods/service.ts";
 import { precondition } from "../../errors.ts";

@@ -1,4 +1,4 @@
-import { STACK_LABEL } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import type { Deployment, Service, Stack, View } from "@waggle/swarm-state";
 import { explainServicePaths } from "../../explain/blocked-paths.ts";
 import { explainClusters } from "../../explain/clusters.ts";

@@ -2,14 +2,8 @@
 // all. Routes and ports can move between services, so these warnings compare what a client reaches
 // before and after a deployment.
 import { BlockList, isIPv6 } from "node:net";
-import {
-  type PortConfig,
-  type Route,
-  routesOf,
-  type Service,
-  type View,
-} from "@waggle/swarm-state";
-import { isProtected, wildcardOf } from "@waggle/swarm-state/internal";
+import type { PortConfig, Route, Service, View } from "@waggle/swarm-state";
+import { isProtected, routesOf, wildcardOf } from "@waggle/swarm-state/internal";
 import { allowListWarnings } from "../../rules/routes/allow-lists.ts";
 import { type OwnedRoute, routesOfHost } from "../../rules/routes/sites.ts";
 import { deployedServices } from "../../rules/stack-members.ts";

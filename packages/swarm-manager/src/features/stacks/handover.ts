@@ -1,5 +1,5 @@
-import { type Service, type ServiceSpec, STACK_LABEL, type TaskSpec } from "@waggle/swarm-state";
-import { isOneOff } from "@waggle/swarm-state/internal";
+import type { Service, ServiceSpec, TaskSpec } from "@waggle/swarm-state";
+import { isOneOff, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { isJob } from "../../control/methods/service.ts";
 import { mayStillRun } from "../../planner/task-predicates.ts";
 import { deployedServices } from "../../rules/stack-members.ts";

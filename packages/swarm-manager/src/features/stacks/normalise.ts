@@ -1,6 +1,11 @@
-import { defaultServiceSpec, PIN_VOLUMES_LABEL, STACK_LABEL } from "@waggle/swarm-state";
+import { defaultServiceSpec } from "@waggle/swarm-state";
 import type { Annotations, Labels, StackDependency, StackService } from "@waggle/swarm-state";
-import { IMAGE_LABEL, PULL_POLICY_LABEL } from "@waggle/swarm-state/internal";
+import {
+  IMAGE_LABEL,
+  PIN_VOLUMES_LABEL,
+  PULL_POLICY_LABEL,
+  STACK_LABEL,
+} from "@waggle/swarm-state/internal";
 import { NAME_LENGTH_MAX } from "../../control/limits.ts";
 import { isJob } from "../../control/methods/service.ts";
 import { invalid } from "../../errors.ts";

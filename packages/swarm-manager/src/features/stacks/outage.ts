@@ -1,4 +1,5 @@
-import { routesOf, type Service, type Task, type View } from "@waggle/swarm-state";
+import type { Service, Task, View } from "@waggle/swarm-state";
+import { routesOf } from "@waggle/swarm-state/internal";
 import { hostPortsOf } from "../../planner/task-predicates.ts";
 import { updateConfigOf } from "../../planner/updater/update-progress.ts";
 import { mustStopFirst } from "../../planner/volumes/own-data.ts";

@@ -1,6 +1,5 @@
-import { findArtifact } from "@waggle/swarm-state";
 import type { RevisionSpec, Service, Stack, Transaction, View } from "@waggle/swarm-state";
-import { artifactIdOf, artifactsOf } from "@waggle/swarm-state/internal";
+import { artifactIdOf, artifactsOf, findArtifact } from "@waggle/swarm-state/internal";
 import { serviceWarnings } from "../../control/methods/service-warnings.ts";
 import type { ExplainContext } from "../../explain/context.ts";
 import type { ForkWork } from "../../explain/fork.ts";

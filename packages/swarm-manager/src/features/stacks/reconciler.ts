@@ -1,4 +1,5 @@
-import { STACK_LABEL, type SwarmObject, type Transaction, type View } from "@waggle/swarm-state";
+import type { SwarmObject, Transaction, View } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
 import { FILE_KINDS, FILE_LABEL, findStack } from "../../rules/stack-members.ts";
 import { advanceDeployment } from "./advance.ts";

@@ -1,4 +1,5 @@
-import { STACK_LABEL, type Stack, type View } from "@waggle/swarm-state";
+import type { Stack, View } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import { isStopping, mayStillRun } from "../../planner/task-predicates.ts";
 import { releasedRoutePorts } from "../../rules/released-ports.ts";
 import type { NextSteps } from "./next-steps.ts";

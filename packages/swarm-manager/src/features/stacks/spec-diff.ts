@@ -1,4 +1,3 @@
-import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
 import type {
   HealthCheck,
   Mount,
@@ -10,6 +9,7 @@ import type {
 } from "@waggle/swarm-state";
 import {
   CREATE_SUBPATH_LABEL,
+  DEFAULT_UPDATE_CONFIG,
   EXTERNAL_VOLUME_LABEL,
   followsCompose,
   IMAGE_LABEL,

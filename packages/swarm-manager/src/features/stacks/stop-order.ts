@@ -1,6 +1,7 @@
 // As under Compose, a service is removed when the services that depend on it have stopped. Until
 // then they can reach it.
-import { STACK_LABEL, type Stack, type View } from "@waggle/swarm-state";
+import type { Stack, View } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import { STOP_WAIT_MS_MAX } from "../../planner/limits.ts";
 import { isLive, mayStillRun } from "../../planner/task-predicates.ts";
 import { contentOf, membersOf } from "../../rules/stack-members.ts";

@@ -1,5 +1,10 @@
-import { hasEnded, PROCESS_IMAGE, type Service, type Task, type View } from "@waggle/swarm-state";
-import { followsCompose, taskReasonOf, wasInterrupted } from "@waggle/swarm-state/internal";
+import { hasEnded, type Service, type Task, type View } from "@waggle/swarm-state";
+import {
+  followsCompose,
+  PROCESS_IMAGE,
+  taskReasonOf,
+  wasInterrupted,
+} from "@waggle/swarm-state/internal";
 import { modeOf } from "../../planner/modes/mode-of.ts";
 import { groupReplicas, type Replica } from "../../planner/replicas.ts";
 import { endedByItself, hadToLeaveNode, hasSucceeded } from "../../planner/restart-policy.ts";

@@ -1,4 +1,3 @@
-import { portKey, STACK_LABEL } from "@waggle/swarm-state";
 import type {
   Service,
   ServiceSpec,
@@ -7,7 +6,7 @@ import type {
   Transaction,
   View,
 } from "@waggle/swarm-state";
-import { mayComplete } from "@waggle/swarm-state/internal";
+import { mayComplete, portKey, STACK_LABEL } from "@waggle/swarm-state/internal";
 import {
   isJob,
   needsSameTasks,

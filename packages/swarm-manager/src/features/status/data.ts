@@ -1,7 +1,13 @@
 // The data that each machine has, and what would be left of it.
-import { clusterOf, STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { Service, View, Volume } from "@waggle/swarm-state";
-import { localSourcesOf, localVolumesOf, pathOfPin } from "@waggle/swarm-state/internal";
+import {
+  clusterOf,
+  localSourcesOf,
+  localVolumesOf,
+  pathOfPin,
+  STACK_LABEL,
+  volumeNamed,
+} from "@waggle/swarm-state/internal";
 import { clusterOfService } from "../../planner/clusters/lookup.ts";
 import { failoverStatusOf } from "../../planner/failover/status.ts";
 import { isActive } from "../../planner/task-predicates.ts";

@@ -1,6 +1,6 @@
 // Which services the loss of each machine would interrupt, and whether they would come back.
-import { routesOf, type Service, type Task, type View } from "@waggle/swarm-state";
-import { groupBy, routePortsOf } from "@waggle/swarm-state/internal";
+import type { Service, Task, View } from "@waggle/swarm-state";
+import { groupBy, routePortsOf, routesOf } from "@waggle/swarm-state/internal";
 import { protectedVolumesOf } from "../../planner/failover/protected-volumes.ts";
 import { Rehearsal } from "../../planner/failover/room.ts";
 import { serversAmong } from "../../planner/failover/stand-ins.ts";

@@ -1,7 +1,7 @@
 // What one status covers, and what it is computed from.
-import { type Annotations, type Caller, type Service, STACK_LABEL } from "@waggle/swarm-state";
+import type { Annotations, Caller, Service } from "@waggle/swarm-state";
 import type { View } from "@waggle/swarm-state";
-import { isOneOff } from "@waggle/swarm-state/internal";
+import { isOneOff, STACK_LABEL } from "@waggle/swarm-state/internal";
 import type { ManagerView } from "../../control/api.ts";
 import { ControlError } from "../../errors.ts";
 import type { ExplainContext } from "../../explain/context.ts";

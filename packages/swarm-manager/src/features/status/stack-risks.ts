@@ -1,7 +1,12 @@
 // The risks of each stack. Volumes or services with the same risk share a line.
-import { PIN_VOLUMES_LABEL, routesOf, SERVE_ROUTES_LABEL } from "@waggle/swarm-state";
 import type { Service, View } from "@waggle/swarm-state";
-import { groupBy, pathOfPin } from "@waggle/swarm-state/internal";
+import {
+  groupBy,
+  pathOfPin,
+  PIN_VOLUMES_LABEL,
+  routesOf,
+  SERVE_ROUTES_LABEL,
+} from "@waggle/swarm-state/internal";
 import { explainClusters } from "../../explain/clusters.ts";
 import { clusterOfService } from "../../planner/clusters/lookup.ts";
 import { isRiskAccepted, type RiskCode } from "../../rules/accepted-risks.ts";

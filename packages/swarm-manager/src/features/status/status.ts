@@ -1,5 +1,5 @@
-import { clusterOf, type Node, type Service, type View } from "@waggle/swarm-state";
-import { groupBy } from "@waggle/swarm-state/internal";
+import type { Node, Service, View } from "@waggle/swarm-state";
+import { clusterOf, groupBy } from "@waggle/swarm-state/internal";
 import { serviceViews } from "../../control/service-view.ts";
 import { chunksOf } from "../../internal/chunks.ts";
 import { namedNode } from "../../rules/format.ts";

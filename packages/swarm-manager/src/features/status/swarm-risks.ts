@@ -1,6 +1,6 @@
 // The risks of the whole swarm. One counts as accepted if all services of the scope accept it.
-import { clusterOf, type View } from "@waggle/swarm-state";
-import { ALERTS_ID } from "@waggle/swarm-state/internal";
+import type { View } from "@waggle/swarm-state";
+import { ALERTS_ID, clusterOf } from "@waggle/swarm-state/internal";
 import { isAvailable } from "../../planner/task-predicates.ts";
 import { isRiskAccepted } from "../../rules/accepted-risks.ts";
 import { abbreviateList, nodeArgument, nodeNames, pluralize } from "../../rules/format.ts";

@@ -1,4 +1,3 @@
-import { volumeNamed } from "@waggle/swarm-state";
 import type {
   SwarmStore,
   Transaction,
@@ -11,6 +10,7 @@ import {
   blockOf,
   chooseCopyMethod,
   stagingVolumeName,
+  volumeNamed,
   withBlock,
   withDeadline,
 } from "@waggle/swarm-state/internal";

@@ -1,5 +1,6 @@
 // An export of volumes in use reads their standby copy if no node has space for a temporary one.
-import { hostnameOf, type StoreHistory, type Volume } from "@waggle/swarm-state";
+import type { StoreHistory, Volume } from "@waggle/swarm-state";
+import { hostnameOf } from "@waggle/swarm-state/internal";
 import { type FreshCopy, freshCopyOf } from "../../rules/fresh-copy.ts";
 import { canServeCopy } from "../../rules/temporary-copies.ts";
 import type { ExportContext, ExportedVolume } from "./export-context.ts";

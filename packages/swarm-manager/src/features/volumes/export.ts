@@ -1,4 +1,3 @@
-import { hostnameOf } from "@waggle/swarm-state";
 import type {
   Node,
   PointRequest,
@@ -7,7 +6,7 @@ import type {
   VolumeFacts,
   VolumeStore,
 } from "@waggle/swarm-state";
-import { chooseCopyMethod, type CopyMethod } from "@waggle/swarm-state/internal";
+import { chooseCopyMethod, type CopyMethod, hostnameOf } from "@waggle/swarm-state/internal";
 import type { FreshCopy } from "../../rules/fresh-copy.ts";
 import { type ExportContext, type ExportedVolume, ExportError } from "./export-context.ts";
 import { findOtherCopy, type OtherCopy } from "./export-source.ts";

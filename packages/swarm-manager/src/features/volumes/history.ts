@@ -1,6 +1,5 @@
-import { volumeNamed } from "@waggle/swarm-state";
 import type { Node, StoreHistory, View, VolumeStore } from "@waggle/swarm-state";
-import { messageOf, withDeadline } from "@waggle/swarm-state/internal";
+import { messageOf, volumeNamed, withDeadline } from "@waggle/swarm-state/internal";
 import type { ControlContext } from "../../control/method.ts";
 import { consistencyGroupOf } from "../../planner/volumes/consumers.ts";
 import { offersVolumes } from "../../rules/offers-volumes.ts";

@@ -1,7 +1,6 @@
 // Records which revision has run on the data of a volume, across restores and failovers.
-import { STACK_LABEL } from "@waggle/swarm-state";
 import type { DataOrigin, Stack, Transaction, View, Volume } from "@waggle/swarm-state";
-import { operationOf } from "@waggle/swarm-state/internal";
+import { operationOf, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { allConsumersOf } from "../../planner/volumes/consumers.ts";
 import { hasBegunJobs, hasRunJobs, runsOf } from "../../rules/revision-runs.ts";
 import { deploymentsOf, findStack } from "../../rules/stack-members.ts";

@@ -1,4 +1,4 @@
-import { hostnameOf, TaskAccessError } from "@waggle/swarm-state";
+import { TaskAccessError } from "@waggle/swarm-state";
 import type {
   Node,
   StoreHold,
@@ -7,7 +7,12 @@ import type {
   VolumeCopies,
   VolumeStore,
 } from "@waggle/swarm-state";
-import { copyVolumes, messageOf, stagingVolumeName } from "@waggle/swarm-state/internal";
+import {
+  copyVolumes,
+  hostnameOf,
+  messageOf,
+  stagingVolumeName,
+} from "@waggle/swarm-state/internal";
 import { temporaryCopyNodes } from "../../rules/temporary-copies.ts";
 import { type ExportContext, type ExportedVolume, ExportError } from "./export-context.ts";
 

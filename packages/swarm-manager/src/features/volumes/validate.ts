@@ -1,6 +1,11 @@
-import { PIN_VOLUMES_LABEL, STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { Node, View, Volume, VolumeRestore } from "@waggle/swarm-state";
-import { blockOf, operationOf } from "@waggle/swarm-state/internal";
+import {
+  blockOf,
+  operationOf,
+  PIN_VOLUMES_LABEL,
+  STACK_LABEL,
+  volumeNamed,
+} from "@waggle/swarm-state/internal";
 import { ControlError, precondition } from "../../errors.ts";
 import { whyNoRoom } from "../../planner/failover/room.ts";
 import { hasPlatform, meetsConstraints } from "../../planner/placement.ts";

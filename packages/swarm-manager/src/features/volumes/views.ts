@@ -1,6 +1,13 @@
-import { hasEnded, replicaKey, STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
+import { hasEnded } from "@waggle/swarm-state";
 import type { Labels, Node, Service, Task, View, Volume } from "@waggle/swarm-state";
-import { mountedKey, pathOfPin, taskReasonOf } from "@waggle/swarm-state/internal";
+import {
+  mountedKey,
+  pathOfPin,
+  replicaKey,
+  STACK_LABEL,
+  taskReasonOf,
+  volumeNamed,
+} from "@waggle/swarm-state/internal";
 import { createStandbyReader } from "../../planner/failover/status.ts";
 import { byAge, type ReplicaName } from "../../planner/replicas.ts";
 import { isLive } from "../../planner/task-predicates.ts";

@@ -1,6 +1,6 @@
 // Finds the application cluster that a service belongs to. A revision does not show the `VOLUME`s
 // of its images. Their pins do, once the first tasks have started.
-import { STACK_LABEL } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import type { Annotations, RevisionSpec, Stack, View } from "@waggle/swarm-state";
 import { findStack } from "../../rules/stack-members.ts";
 import { ownVolumesOf } from "../volumes/own-data.ts";

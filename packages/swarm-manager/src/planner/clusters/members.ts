@@ -1,7 +1,6 @@
-import { DEFAULT_UPDATE_CONFIG, executorFor } from "@waggle/swarm-state";
 import type { Annotations, Service, ServiceSpec } from "@waggle/swarm-state";
 import type { Stack, Task, View } from "@waggle/swarm-state";
-import { isPaused } from "@waggle/swarm-state/internal";
+import { DEFAULT_UPDATE_CONFIG, executorFor, isPaused } from "@waggle/swarm-state/internal";
 import { groupReplicas, isPresent } from "../replicas.ts";
 import { mayStillRun } from "../task-predicates.ts";
 import { clusterOfService, stackOf } from "./lookup.ts";

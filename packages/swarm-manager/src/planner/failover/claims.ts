@@ -1,4 +1,5 @@
-import type { Task, View, Volume, VolumeUser } from "@waggle/swarm-state";
+import type { Task, View, Volume } from "@waggle/swarm-state";
+import type { VolumeUser } from "@waggle/swarm-state/internal";
 import { hasFence, isBeingReplaced } from "../../rules/failover.ts";
 import { dependsOnLoad } from "../node-filters.ts";
 import { countTask, emptyUsage, hasEnough } from "../node-usage.ts";

@@ -1,5 +1,5 @@
-import { hasEnded, type Node, type View, type Volume, type VolumeUser } from "@waggle/swarm-state";
-import { blockOf, isScaledToZero, whyNoFence } from "@waggle/swarm-state/internal";
+import { hasEnded, type Node, type View, type Volume } from "@waggle/swarm-state";
+import { blockOf, isScaledToZero, type VolumeUser, whyNoFence } from "@waggle/swarm-state/internal";
 import { exactTimeText } from "../../rules/exact-time.ts";
 import { IN_CLUSTER, LACKS_LEASES, offersLeases, recentFailoverOf } from "../../rules/failover.ts";
 import { durationText, namedNode, nodeNames } from "../../rules/format.ts";

@@ -1,6 +1,6 @@
 // Tries the tasks of a lost node on other nodes, with the filters of the scheduler.
-import { replicaKey, STACK_LABEL } from "@waggle/swarm-state";
-import type { Node, Task, View, Volume, VolumeUser } from "@waggle/swarm-state";
+import { replicaKey, STACK_LABEL, type VolumeUser } from "@waggle/swarm-state/internal";
+import type { Node, Task, View, Volume } from "@waggle/swarm-state";
 import { hasFence } from "../../rules/failover.ts";
 import { namedNode } from "../../rules/format.ts";
 import { AddressAllocator } from "../address-allocator.ts";

@@ -1,7 +1,6 @@
 // Stand-ins are the tasks that would start after a failover. They are never stored.
-import { replicaKey } from "@waggle/swarm-state";
 import type { Node, Task, View, Volume } from "@waggle/swarm-state";
-import { isOneOff } from "@waggle/swarm-state/internal";
+import { isOneOff, replicaKey } from "@waggle/swarm-state/internal";
 import { byAge } from "../replicas.ts";
 import { hasCompleted } from "../restart-policy.ts";
 import { hostPortsOf } from "../task-predicates.ts";

@@ -1,4 +1,5 @@
-import { jobKey, type ReplicatedJobMode, type Service, type View } from "@waggle/swarm-state";
+import type { ReplicatedJobMode, Service, View } from "@waggle/swarm-state";
+import { jobKey } from "@waggle/swarm-state/internal";
 import { isInCurrentRun, isPresent, readReplica, type Replica, toReplica } from "../replicas.ts";
 import { decideInRun, type Decision, type Mode, staysActive } from "./mode.ts";
 

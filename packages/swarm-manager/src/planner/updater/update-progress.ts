@@ -1,6 +1,5 @@
-import { DEFAULT_UPDATE_CONFIG, taskStateRank } from "@waggle/swarm-state";
 import type { Service, Task, UpdateConfig, UpdateStatus, View } from "@waggle/swarm-state";
-import { wasInterrupted } from "@waggle/swarm-state/internal";
+import { DEFAULT_UPDATE_CONFIG, taskStateRank, wasInterrupted } from "@waggle/swarm-state/internal";
 import { modeOf } from "../modes/mode-of.ts";
 import type { Replica } from "../replicas.ts";
 import { endedByItself, hasDoneSetUp, isAtFault } from "../restart-policy.ts";

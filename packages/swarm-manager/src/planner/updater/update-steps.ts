@@ -1,4 +1,4 @@
-import { replicaKey, taskStateRank } from "@waggle/swarm-state";
+import { replicaKey, taskStateRank } from "@waggle/swarm-state/internal";
 import type {
   Service,
   StopCause,

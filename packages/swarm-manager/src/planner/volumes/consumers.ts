@@ -1,5 +1,5 @@
-import { volumeNamed } from "@waggle/swarm-state";
-import type { Service, ServiceSpec, View, Volume, VolumeUser } from "@waggle/swarm-state";
+import { volumeNamed, type VolumeUser } from "@waggle/swarm-state/internal";
+import type { Service, ServiceSpec, View, Volume } from "@waggle/swarm-state";
 import { isLive } from "../task-predicates.ts";
 import { keptVolumesFor } from "./own-data.ts";
 import { isPlacedByPins, pinnedVolumesOf, consumersOf } from "./pins.ts";

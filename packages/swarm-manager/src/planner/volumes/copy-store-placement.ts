@@ -1,7 +1,7 @@
 // Where the copy stores of a standby belong: not on a drained node, and not on the node of their
 // volumes.
-import type { Node, StoreTransfer, View, Volume, VolumeUser } from "@waggle/swarm-state";
-import { conditionsOf } from "@waggle/swarm-state/internal";
+import type { Node, StoreTransfer, View, Volume } from "@waggle/swarm-state";
+import { conditionsOf, type VolumeUser } from "@waggle/swarm-state/internal";
 import { offersVolumes } from "../../rules/offers-volumes.ts";
 import { pointStoresOf, receivesCopies } from "../../rules/copy-stores.ts";
 import { nodeStateText } from "../../rules/volume-advice.ts";

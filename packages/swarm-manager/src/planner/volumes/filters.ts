@@ -1,6 +1,13 @@
-import { STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
-import type { Service, Task, View, Volume, VolumeUser } from "@waggle/swarm-state";
-import { blockOf, externalSourcesOf, hostPathsOf, pathOfPin } from "@waggle/swarm-state/internal";
+import type { Service, Task, View, Volume } from "@waggle/swarm-state";
+import {
+  blockOf,
+  externalSourcesOf,
+  hostPathsOf,
+  pathOfPin,
+  STACK_LABEL,
+  volumeNamed,
+  type VolumeUser,
+} from "@waggle/swarm-state/internal";
 import type { NodeFilter } from "../node-usage.ts";
 import { meetsConstraints } from "../placement.ts";
 import { isStopping, mayStillRun } from "../task-predicates.ts";

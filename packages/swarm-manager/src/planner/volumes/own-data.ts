@@ -1,18 +1,14 @@
 // A replica of a stack has data of its own: anonymous volumes, the `VOLUME`s of its image, and
 // writable paths of the host.
+import type { KeptVolume, Service, Task, TaskSpec, View, Volume } from "@waggle/swarm-state";
 import {
-  type KeptVolume,
+  hostPathsOf,
+  pathOfPin,
   PIN_VOLUMES_LABEL,
-  type Service,
   SHARE_VOLUMES_LABEL,
   STACK_LABEL,
-  type Task,
-  type TaskSpec,
-  type View,
-  type Volume,
   type VolumeUser,
-} from "@waggle/swarm-state";
-import { hostPathsOf, pathOfPin } from "@waggle/swarm-state/internal";
+} from "@waggle/swarm-state/internal";
 import type { ReplicaName } from "../replicas.ts";
 
 type WithSpec = Pick<Service, "spec">;

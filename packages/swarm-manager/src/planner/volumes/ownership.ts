@@ -1,5 +1,11 @@
-import { STACK_LABEL, type Volume, type VolumeUser } from "@waggle/swarm-state";
-import { externalSourcesOf, hostPathsOf, localVolumesOf } from "@waggle/swarm-state/internal";
+import type { Volume } from "@waggle/swarm-state";
+import {
+  externalSourcesOf,
+  hostPathsOf,
+  localVolumesOf,
+  STACK_LABEL,
+  type VolumeUser,
+} from "@waggle/swarm-state/internal";
 
 /**
  * Who the task's volume or path belongs to. A stack owns a named volume only if it has put its

@@ -1,4 +1,3 @@
-import { volumeNamed } from "@waggle/swarm-state";
 import type { KeptVolume, Node, Service, Task, View } from "@waggle/swarm-state";
 import {
   externalSourcesOf,
@@ -7,6 +6,7 @@ import {
   localSourcesOf,
   pinNamesOf,
   volumeId,
+  volumeNamed,
 } from "@waggle/swarm-state/internal";
 import type { PlanBuilder } from "../plan-builder.ts";
 import type { ChangedIds } from "../planner.ts";

@@ -1,19 +1,19 @@
+import { hasEnded } from "@waggle/swarm-state";
+import type { Service, Task, View, Volume } from "@waggle/swarm-state";
 import {
+  blockOf,
   clusterOf,
-  hasEnded,
+  type HostPath,
+  pathOfPin,
+  pathsOverlap,
   PIN_VOLUMES_LABEL,
+  pinNamesOf,
   replicaKey,
   STACK_LABEL,
   STANDBY_EVERY_LABEL,
-  volumeNamed,
-} from "@waggle/swarm-state";
-import type { HostPath, Service, Task, View, Volume, VolumeUser } from "@waggle/swarm-state";
-import {
-  blockOf,
-  pathOfPin,
-  pathsOverlap,
-  pinNamesOf,
   volumeId,
+  volumeNamed,
+  type VolumeUser,
 } from "@waggle/swarm-state/internal";
 import { isLive, wasAssigned } from "../task-predicates.ts";
 import { copiesOf, type ReportedCopy } from "./copies.ts";

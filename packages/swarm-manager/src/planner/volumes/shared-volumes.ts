@@ -1,6 +1,10 @@
-import { NO_RESOURCES, STACK_LABEL } from "@waggle/swarm-state";
-import type { Revision, ServiceSpec, Stack, View, VolumeUser } from "@waggle/swarm-state";
-import { localSourcesOf } from "@waggle/swarm-state/internal";
+import type { Revision, ServiceSpec, Stack, View } from "@waggle/swarm-state";
+import {
+  localSourcesOf,
+  NO_RESOURCES,
+  STACK_LABEL,
+  type VolumeUser,
+} from "@waggle/swarm-state/internal";
 import { missingCapability } from "../capabilities.ts";
 import type { NodeFilter } from "../node-usage.ts";
 import { hasPlatform, meetsConstraints } from "../placement.ts";

@@ -1,4 +1,3 @@
-import { addressKey, hostnameOf, portKey } from "@waggle/swarm-state";
 import type {
   Network,
   NetworkAddress,
@@ -7,7 +6,7 @@ import type {
   ServiceSpec,
   View,
 } from "@waggle/swarm-state";
-import { readRouteLabels } from "@waggle/swarm-state/internal";
+import { addressKey, hostnameOf, portKey, readRouteLabels } from "@waggle/swarm-state/internal";
 import { chooseAddress, isAddressTaken } from "../../addressing/choose-address.ts";
 import { invalid, precondition } from "../../errors.ts";
 import { requireObject } from "../../require.ts";

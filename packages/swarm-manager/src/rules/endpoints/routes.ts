@@ -1,13 +1,10 @@
-import { routesOf, STACK_LABEL } from "@waggle/swarm-state";
-import type {
-  Route,
-  RouteSecret,
-  RouteSpec,
-  Service,
-  ServiceSpec,
-  View,
-} from "@waggle/swarm-state";
-import { readRouteLabels } from "@waggle/swarm-state/internal";
+import type { Route, RouteSecret, Service, ServiceSpec, View } from "@waggle/swarm-state";
+import {
+  readRouteLabels,
+  routesOf,
+  type RouteSpec,
+  STACK_LABEL,
+} from "@waggle/swarm-state/internal";
 import { ControlError, invalid, precondition } from "../../errors.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { ROUTES_MAX, ROUTES_PER_HOST_MAX } from "../limits.ts";

@@ -1,6 +1,5 @@
-import { portKey } from "@waggle/swarm-state";
 import type { EndpointSpec, PortConfig, Service, View } from "@waggle/swarm-state";
-import { parseIpv4, parseIpv6 } from "@waggle/swarm-state/internal";
+import { parseIpv4, parseIpv6, portKey } from "@waggle/swarm-state/internal";
 import { ControlError, invalid } from "../../errors.ts";
 
 const PORT_MAX = 65_535;

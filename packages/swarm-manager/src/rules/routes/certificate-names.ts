@@ -1,5 +1,5 @@
-import { type Route, routesOf, type Service, type View } from "@waggle/swarm-state";
-import { needsCertificate } from "@waggle/swarm-state/internal";
+import type { Route, Service, View } from "@waggle/swarm-state";
+import { needsCertificate, routesOf } from "@waggle/swarm-state/internal";
 
 /**
  * Private domain suffixes, reserved by RFC 6761, RFC 6762, RFC 8375 and ICANN; `lan` by custom. A

@@ -1,6 +1,12 @@
-import { certificateOf, clusterOf, issuersOf, routesOf } from "@waggle/swarm-state";
 import type { Change, Route, Service, Site, SiteRoute, View } from "@waggle/swarm-state";
-import { groupBy, lockRoute } from "@waggle/swarm-state/internal";
+import {
+  certificateOf,
+  clusterOf,
+  groupBy,
+  issuersOf,
+  lockRoute,
+  routesOf,
+} from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { isCertificateNeeded, isPrivateName } from "./certificate-names.ts";
 import { expectsTask, holdMsOf, isWantedOrMoving } from "./hold.ts";

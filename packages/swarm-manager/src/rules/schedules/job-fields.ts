@@ -1,6 +1,5 @@
-import { jobKey } from "@waggle/swarm-state";
 import type { JobRun, Service, ServiceSpec, Transaction } from "@waggle/swarm-state";
-import { openRunOf } from "@waggle/swarm-state/internal";
+import { jobKey, openRunOf } from "@waggle/swarm-state/internal";
 import { parseSchedule } from "./labels.ts";
 
 type JobFields = Pick<Service, "jobStatus" | "schedule">;

@@ -1,4 +1,4 @@
-import { SCHEDULE_LABEL } from "@waggle/swarm-state";
+import { SCHEDULE_LABEL } from "@waggle/swarm-state/internal";
 import type { Annotations, RestartPolicy, ScheduleSpec, ServiceSpec } from "@waggle/swarm-state";
 import { invalid } from "../../errors.ts";
 import { parseDurationMs } from "../durations.ts";

@@ -1,6 +1,5 @@
-import { STACK_LABEL, taskName } from "@waggle/swarm-state";
 import type { Config, Labels, Network, Node, Task } from "@waggle/swarm-state";
-import { shownDesiredState } from "@waggle/swarm-state/internal";
+import { shownDesiredState, STACK_LABEL, taskName } from "@waggle/swarm-state/internal";
 import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Table } from "../../../../swarm-state/src/core/table.ts";

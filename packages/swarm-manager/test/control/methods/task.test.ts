@@ -1,4 +1,5 @@
-import { FORKS_MAX, type SwarmStore } from "@waggle/swarm-state";
+import type { SwarmStore } from "@waggle/swarm-state";
+import { FORKS_MAX } from "@waggle/swarm-state/internal";
 import { beforeEach, expect, test } from "vitest";
 import { TASKS_PER_LIST_SLICE_MAX } from "../../../src/control/limits.ts";
 import type { ControlApi, TaskSelection } from "../../../src/index.ts";

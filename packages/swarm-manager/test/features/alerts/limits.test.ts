@@ -1,4 +1,5 @@
-import { type Cluster, clusterOf, type Issuers, type NetworkSpec } from "@waggle/swarm-state";
+import type { Cluster, Issuers, NetworkSpec } from "@waggle/swarm-state";
+import { clusterOf } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { rootExpiryFindings } from "../../../src/explain/root-expiry.ts";
 import { spec, StagedSwarm } from "../../explain/staged-swarm.ts";

@@ -1,4 +1,4 @@
-import { issuersOf } from "@waggle/swarm-state";
+import { issuersOf } from "@waggle/swarm-state/internal";
 import { describe, expect, test } from "vitest";
 import { acmeError, DAY, HOUR, MINUTE, unknownOrder, usualWindow } from "./fake-issuer.ts";
 import { createWorld, SHOP } from "./world.ts";

@@ -1,4 +1,5 @@
-import { certificateOf, defaultClusterSpec, STATE_VERSION } from "@waggle/swarm-state";
+import { defaultClusterSpec, STATE_VERSION } from "@waggle/swarm-state";
+import { certificateOf } from "@waggle/swarm-state/internal";
 import type { Cluster, Service } from "@waggle/swarm-state";
 import { expect } from "vitest";
 import { createHttpsReconciler } from "../../../src/features/https/reconciler.ts";

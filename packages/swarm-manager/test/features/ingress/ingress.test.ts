@@ -1,9 +1,5 @@
-import {
-  type AddressPool,
-  clusterOf,
-  type NetworkSpec,
-  type ServiceSpec,
-} from "@waggle/swarm-state";
+import type { AddressPool, NetworkSpec, ServiceSpec } from "@waggle/swarm-state";
+import { clusterOf } from "@waggle/swarm-state/internal";
 import { describe, expect, test } from "vitest";
 import { createIngressReconciler } from "../../../src/features/ingress/reconciler.ts";
 import { silentLogger } from "../../../src/logger.ts";

@@ -1,4 +1,4 @@
-import { routesOf } from "@waggle/swarm-state";
+import { routesOf } from "@waggle/swarm-state/internal";
 import type { ServiceSpec } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { spec } from "../../explain/staged-swarm.ts";

@@ -1,4 +1,5 @@
-import { decodeDispatcherMessage, SERVE_ROUTES_LABEL } from "@waggle/swarm-state";
+import { decodeDispatcherMessage } from "@waggle/swarm-state";
+import { SERVE_ROUTES_LABEL } from "@waggle/swarm-state/internal";
 import type { Certificate, Issuers, Site } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { describeSite } from "../../../src/rules/routes/sites.ts";

@@ -1,4 +1,4 @@
-import { SERVE_ROUTES_LABEL } from "@waggle/swarm-state";
+import { SERVE_ROUTES_LABEL } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { routeViews } from "../../../src/features/routes/views.ts";
 import { scanServingNodes } from "../../../src/features/routes/serving-nodes.ts";

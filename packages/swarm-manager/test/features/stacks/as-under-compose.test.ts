@@ -1,4 +1,5 @@
-import { DEFAULT_UPDATE_CONFIG, type Task, type TaskStatus } from "@waggle/swarm-state";
+import type { Task, TaskStatus } from "@waggle/swarm-state";
+import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state/internal";
 import { describe, expect, test } from "vitest";
 import { after, ROLLED_BACK, service, stack, StagedStack } from "./staged-stack.ts";
 

@@ -1,4 +1,4 @@
-import { STACK_LABEL } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import { describe, expect, test, vi } from "vitest";
 import { DEPLOYMENTS_KEPT, UNUSED_FILE_AGE_MS } from "../../../src/features/stacks/limits.ts";
 import { refused } from "../../support/control.ts";

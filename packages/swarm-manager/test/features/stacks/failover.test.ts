@@ -1,5 +1,9 @@
-import { type ContainerSpec, HOST_ACCESS_FEATURE, VOLUMES_FEATURE } from "@waggle/swarm-state";
-import { VOLUME_LEASES_FEATURE } from "@waggle/swarm-state/internal";
+import type { ContainerSpec } from "@waggle/swarm-state";
+import {
+  HOST_ACCESS_FEATURE,
+  VOLUME_LEASES_FEATURE,
+  VOLUMES_FEATURE,
+} from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { named, StagedData } from "./staged-data.ts";
 import { service, stack } from "./staged-stack.ts";

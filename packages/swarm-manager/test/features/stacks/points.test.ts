@@ -1,4 +1,4 @@
-import { STANDBY_EVERY_LABEL, STANDBY_KEEP_LABEL } from "@waggle/swarm-state";
+import { STANDBY_EVERY_LABEL, STANDBY_KEEP_LABEL } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { app, named, StagedData } from "./staged-data.ts";
 import { stack } from "./staged-stack.ts";

@@ -3,7 +3,7 @@ import {
   STANDBY_EVERY_LABEL,
   STANDBY_FAILOVER_LABEL,
   volumeNamed,
-} from "@waggle/swarm-state";
+} from "@waggle/swarm-state/internal";
 import type { Task, TaskStatus, VolumeOutage } from "@waggle/swarm-state";
 import { expect, test, vi } from "vitest";
 import { createRecoveryReconciler } from "../../../src/features/stacks/recovery/reconciler.ts";

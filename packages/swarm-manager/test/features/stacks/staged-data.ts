@@ -1,10 +1,10 @@
+import { defaultTaskSpec } from "@waggle/swarm-state";
 import {
-  defaultTaskSpec,
+  HOST_ACCESS_FEATURE,
   hostnameOf,
   STACK_LABEL,
-  HOST_ACCESS_FEATURE,
   VOLUMES_FEATURE,
-} from "@waggle/swarm-state";
+} from "@waggle/swarm-state/internal";
 import type { Mount, NodeVolume } from "@waggle/swarm-state";
 import { vi } from "vitest";
 import type { StackPlan, StackSpec } from "../../../src/index.ts";

@@ -1,4 +1,5 @@
-import { STANDBY_EVERY_LABEL, volumeNamed, type VolumeStandby } from "@waggle/swarm-state";
+import type { VolumeStandby } from "@waggle/swarm-state";
+import { STANDBY_EVERY_LABEL, volumeNamed } from "@waggle/swarm-state/internal";
 import { beforeEach, expect, test } from "vitest";
 import type { StagedSwarm } from "../../explain/staged-swarm.ts";
 import { idOf } from "../../support/samples.ts";

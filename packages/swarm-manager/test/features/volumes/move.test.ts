@@ -1,16 +1,12 @@
 import { Readable } from "node:stream";
-import {
-  defaultTaskSpec,
-  TaskAccessError,
-  volumeNamed,
-  VOLUMES_FEATURE,
-} from "@waggle/swarm-state";
+import { defaultTaskSpec, TaskAccessError } from "@waggle/swarm-state";
+import { volumeNamed, VOLUMES_FEATURE } from "@waggle/swarm-state/internal";
 import type { ServiceSpec, VolumeAccess } from "@waggle/swarm-state";
 import { describe, expect, test } from "vitest";
 import { createVolumeCleaner } from "../../../src/features/volumes/cleaner.ts";
 import { interruptMoves } from "../../../src/features/volumes/interrupt.ts";
 import { createVolumeReconciler } from "../../../src/features/volumes/reconciler.ts";
-import { recoverCluster } from "../../../src/index.ts";
+import { recoverCluster } from "../../../src/recovery/recover-cluster.ts";
 import { silentLogger } from "../../../src/logger.ts";
 import { type RunningReconcilers, startReconcilers } from "../../../src/loop/reconcilers.ts";
 import { spec, StagedSwarm } from "../../explain/staged-swarm.ts";

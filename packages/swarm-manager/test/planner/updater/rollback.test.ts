@@ -1,4 +1,4 @@
-import { DEFAULT_RESTART_POLICY, DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
+import { DEFAULT_RESTART_POLICY, DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state/internal";
 import type { ServiceSpec, TaskSpec } from "@waggle/swarm-state";
 import { describe, expect, it } from "vitest";
 import { createUpdater } from "../../../src/index.ts";

@@ -1,13 +1,7 @@
 // What must stop before a rollback swaps the data. A task can write over the network, without
 // mounting a volume.
-import {
-  hasEnded,
-  type Service,
-  STACK_LABEL,
-  type Transaction,
-  type View,
-} from "@waggle/swarm-state";
-import { isOneOff } from "@waggle/swarm-state/internal";
+import { hasEnded, type Service, type Transaction, type View } from "@waggle/swarm-state";
+import { isOneOff, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { runsImmediately } from "../../../control/methods/service.ts";
 import { precondition } from "../../../errors.ts";
 import { isTaskDirty } from "../../../planner/dirty-tasks.ts";

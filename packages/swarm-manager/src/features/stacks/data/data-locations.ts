@@ -1,5 +1,11 @@
-import type { HostPath, RevisionSpec, ServiceSpec, View, VolumeUser } from "@waggle/swarm-state";
-import { externalSourcesOf, hostPathsOf, localVolumesOf } from "@waggle/swarm-state/internal";
+import type { RevisionSpec, ServiceSpec, View } from "@waggle/swarm-state";
+import {
+  externalSourcesOf,
+  type HostPath,
+  hostPathsOf,
+  localVolumesOf,
+  type VolumeUser,
+} from "@waggle/swarm-state/internal";
 import type { ReplicaName } from "../../../planner/replicas.ts";
 import { isLive } from "../../../planner/task-predicates.ts";
 import { keptVolumesFor } from "../../../planner/volumes/own-data.ts";

@@ -1,6 +1,11 @@
-import { STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
-import type { HostPath, Node, RevisionSpec, View } from "@waggle/swarm-state";
-import { pathOfPin, pathsOverlap } from "@waggle/swarm-state/internal";
+import type { Node, RevisionSpec, View } from "@waggle/swarm-state";
+import {
+  type HostPath,
+  pathOfPin,
+  pathsOverlap,
+  STACK_LABEL,
+  volumeNamed,
+} from "@waggle/swarm-state/internal";
 import { precondition } from "../../../errors.ts";
 import { meetsConstraints } from "../../../planner/placement.ts";
 import { copiesOf, mayDiffer, whyUnknown } from "../../../planner/volumes/copies.ts";

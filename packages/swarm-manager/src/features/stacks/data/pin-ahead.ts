@@ -1,6 +1,5 @@
-import { STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { RevisionSpec, Transaction, Volume } from "@waggle/swarm-state";
-import { volumeId } from "@waggle/swarm-state/internal";
+import { STACK_LABEL, volumeId, volumeNamed } from "@waggle/swarm-state/internal";
 import { ownershipOf } from "../../../planner/volumes/ownership.ts";
 import { type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
 import { type DataLocation, dataLocationsOf } from "./data-locations.ts";

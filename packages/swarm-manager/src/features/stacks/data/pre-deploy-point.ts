@@ -1,5 +1,5 @@
 // Before a deployment changes a service, the standbys of its volumes take a recovery point.
-import { volumeNamed } from "@waggle/swarm-state";
+import { volumeNamed } from "@waggle/swarm-state/internal";
 import type {
   Deployment,
   DeploymentFailure,

@@ -1,9 +1,8 @@
 // A rollback with data: the volumes are staged, the newer services stop, and the volumes are
 // swapped. Only then are the earlier services written. So neither revision ever runs on the data of
 // the other.
-import { volumeNamed } from "@waggle/swarm-state";
 import type { DeploymentData, Transaction, View, Volume } from "@waggle/swarm-state";
-import { operationOf } from "@waggle/swarm-state/internal";
+import { operationOf, volumeNamed } from "@waggle/swarm-state/internal";
 import { runsOf } from "../../../rules/revision-runs.ts";
 import { requireStack } from "../../../rules/stack-members.ts";
 import { beginRestore, restorationOf } from "../../volumes/restore/begin.ts";

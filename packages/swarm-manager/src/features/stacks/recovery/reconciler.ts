@@ -1,6 +1,10 @@
-import { STACK_LABEL, STANDBY_FAILOVER_LABEL } from "@waggle/swarm-state";
 import type { Change, Service, Task, Transaction, View, Volume } from "@waggle/swarm-state";
-import { isOneOff, startsUnhealthy } from "@waggle/swarm-state/internal";
+import {
+  isOneOff,
+  STACK_LABEL,
+  STANDBY_FAILOVER_LABEL,
+  startsUnhealthy,
+} from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
 import { draftTask } from "../../../planner/new-task.ts";

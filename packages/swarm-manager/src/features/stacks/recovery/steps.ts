@@ -1,8 +1,8 @@
 // What a replica needs after an outage. Each step follows from the state alone, and makes itself
 // unnecessary, so any leader can take it, and none takes it twice.
-import { hasEnded, STACK_LABEL } from "@waggle/swarm-state";
+import { hasEnded } from "@waggle/swarm-state";
 import type { Service, StackDependency, Task, View } from "@waggle/swarm-state";
-import { startsUnhealthy } from "@waggle/swarm-state/internal";
+import { STACK_LABEL, startsUnhealthy } from "@waggle/swarm-state/internal";
 import { clusterMembers } from "../../../planner/clusters/members.ts";
 import { protectedVolumesOf } from "../../../planner/failover/protected-volumes.ts";
 import { modeOf } from "../../../planner/modes/mode-of.ts";

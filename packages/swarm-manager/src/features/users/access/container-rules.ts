@@ -1,6 +1,11 @@
-import { executorFor, PIN_VOLUMES_LABEL, STACK_LABEL } from "@waggle/swarm-state";
 import type { ContainerSpec, FileReference, Labels, Mount, Privileges } from "@waggle/swarm-state";
-import { CREATE_SUBPATH_LABEL, EXTERNAL_VOLUME_LABEL } from "@waggle/swarm-state/internal";
+import {
+  CREATE_SUBPATH_LABEL,
+  executorFor,
+  EXTERNAL_VOLUME_LABEL,
+  PIN_VOLUMES_LABEL,
+  STACK_LABEL,
+} from "@waggle/swarm-state/internal";
 import { any, each, fields, keys, never, oneOf, type Rule } from "./field-rules.ts";
 import { ownerText, owns, ownsStack, stackOfName } from "../../../rules/ownership.ts";
 import { volumeName } from "./volume-rules.ts";

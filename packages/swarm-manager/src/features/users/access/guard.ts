@@ -1,15 +1,15 @@
-import {
-  type Annotations,
-  type Caller,
-  type FileContent,
-  type ObjectKind,
-  type ObjectOf,
-  type Service,
-  STACK_LABEL,
-  type SwarmObject,
-  type SwarmStore,
-  type Transaction,
+import type {
+  Annotations,
+  Caller,
+  FileContent,
+  ObjectKind,
+  ObjectOf,
+  Service,
+  SwarmObject,
+  SwarmStore,
+  Transaction,
 } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import { withSwarmEncryption } from "../../../control/methods/network-encryption.ts";
 import { DEFAULT_INGRESS } from "../../../control/methods/network.ts";
 import { hasReferences } from "../../../rules/references.ts";

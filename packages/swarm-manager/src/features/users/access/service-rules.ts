@@ -1,20 +1,25 @@
-import {
-  clusterOf,
-  type EndpointSpec,
-  findArtifact,
-  type LogDriver,
-  type NetworkReference,
-  type NetworkSpec,
-  type PortConfig,
-  type ResourceAmounts,
-  type Route,
-  routesOf,
-  type Service,
-  type ServiceSpec,
-  type TaskSpec,
-  type View,
+import type {
+  EndpointSpec,
+  LogDriver,
+  NetworkReference,
+  NetworkSpec,
+  PortConfig,
+  ResourceAmounts,
+  Route,
+  Service,
+  ServiceSpec,
+  TaskSpec,
+  View,
 } from "@waggle/swarm-state";
-import { artifactsOf, isWildcard, secretsOfRoute, wildcardOf } from "@waggle/swarm-state/internal";
+import {
+  artifactsOf,
+  clusterOf,
+  findArtifact,
+  isWildcard,
+  routesOf,
+  secretsOfRoute,
+  wildcardOf,
+} from "@waggle/swarm-state/internal";
 import { routedHosts } from "../../../rules/routes/sites.ts";
 import { deploymentsOf } from "../../../rules/stack-members.ts";
 import { containerRule, ownObject } from "./container-rules.ts";

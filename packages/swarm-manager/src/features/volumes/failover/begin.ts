@@ -1,4 +1,4 @@
-import { volumeNamed } from "@waggle/swarm-state";
+import { volumeNamed } from "@waggle/swarm-state/internal";
 import type { Transaction, View, Volume, VolumeStore } from "@waggle/swarm-state";
 import { precondition } from "../../../errors.ts";
 import { isAvailable } from "../../../planner/task-predicates.ts";

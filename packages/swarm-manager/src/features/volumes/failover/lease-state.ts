@@ -1,5 +1,5 @@
 // The leases in the state, and what they mean for each node.
-import { volumeNamed } from "@waggle/swarm-state";
+import { volumeNamed } from "@waggle/swarm-state/internal";
 import type {
   HeldLeaseStatus,
   LeaseReport,

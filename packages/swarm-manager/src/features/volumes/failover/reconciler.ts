@@ -1,4 +1,4 @@
-import { volumeNamed } from "@waggle/swarm-state";
+import { volumeNamed } from "@waggle/swarm-state/internal";
 import type { Transaction, View, Volume, VolumeLease } from "@waggle/swarm-state";
 import { ControlError } from "../../../errors.ts";
 import type { LeaderReconciler } from "../../../loop/reconcilers.ts";

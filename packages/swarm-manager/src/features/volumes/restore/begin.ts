@@ -1,4 +1,3 @@
-import { volumeNamed } from "@waggle/swarm-state";
 import type { Transaction, View, Volume } from "@waggle/swarm-state";
 import {
   type DataSource,
@@ -7,6 +6,7 @@ import {
   pathOfPin,
   type RestoreOperation,
   stagingVolumeName,
+  volumeNamed,
 } from "@waggle/swarm-state/internal";
 import { ControlError, invalid, precondition } from "../../../errors.ts";
 import { VolumePins } from "../../../planner/volumes/pins.ts";

@@ -1,4 +1,3 @@
-import { volumeNamed } from "@waggle/swarm-state";
 import type { VolumeAccess, VolumeCopies } from "@waggle/swarm-state";
 import {
   chooseCopyMethod,
@@ -6,6 +5,7 @@ import {
   operationOf,
   type RestoreOperation,
   stagingVolumeName,
+  volumeNamed,
 } from "@waggle/swarm-state/internal";
 import { asideIdOf, asideNameOf } from "../history.ts";
 import { EXPORT_PAUSE_MS } from "../limits.ts";

@@ -1,5 +1,5 @@
-import type { StandbySettings, View, Volume, VolumeUser } from "@waggle/swarm-state";
-import { operationOf, pathOfPin } from "@waggle/swarm-state/internal";
+import type { StandbySettings, View, Volume } from "@waggle/swarm-state";
+import { operationOf, pathOfPin, type VolumeUser } from "@waggle/swarm-state/internal";
 import { blockedReasonOf } from "../../../planner/volumes/filters.ts";
 import { allConsumersOf, volumesOf } from "../../../planner/volumes/consumers.ts";
 import { wantedPointsFor } from "../../../rules/deployment-points.ts";

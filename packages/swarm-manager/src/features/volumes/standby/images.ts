@@ -1,6 +1,12 @@
-import { executorFor, volumeNamed } from "@waggle/swarm-state";
 import type { ImageRequest, Node, Task, View } from "@waggle/swarm-state";
-import { artifactsOf, bundlesOf, imageRequestOf, withDeadline } from "@waggle/swarm-state/internal";
+import {
+  artifactsOf,
+  bundlesOf,
+  executorFor,
+  imageRequestOf,
+  volumeNamed,
+  withDeadline,
+} from "@waggle/swarm-state/internal";
 import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
 import { consumersOf, isMountedBy } from "../../../planner/volumes/pins.ts";
 import { offersVolumes } from "../../../rules/offers-volumes.ts";

@@ -1,6 +1,10 @@
-import { STANDBY_EVERY_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { Change, Node, Service, Stack, View, Volume } from "@waggle/swarm-state";
-import { type QueuePosition, withScope } from "@waggle/swarm-state/internal";
+import {
+  type QueuePosition,
+  STANDBY_EVERY_LABEL,
+  volumeNamed,
+  withScope,
+} from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
 import { consistencyGroupOf, volumesOf } from "../../../planner/volumes/consumers.ts";

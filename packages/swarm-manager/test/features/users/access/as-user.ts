@@ -1,4 +1,5 @@
-import { type Caller, STACK_LABEL } from "@waggle/swarm-state";
+import type { Caller } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import type { ControlApi } from "../../../../src/index.ts";
 
 export const CI: Caller = { name: "ci", role: "deploy", stacks: ["shop"] };

@@ -1,4 +1,5 @@
-import { defaultTaskSpec, VOLUMES_FEATURE } from "@waggle/swarm-state";
+import { defaultTaskSpec } from "@waggle/swarm-state";
+import { VOLUMES_FEATURE } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { spec, StagedSwarm } from "../../../explain/staged-swarm.ts";
 import { idOf } from "../../../support/samples.ts";

@@ -1,4 +1,5 @@
-import { type Caller, STACK_LABEL } from "@waggle/swarm-state";
+import type { Caller } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import { beforeEach, expect, test } from "vitest";
 import { app, named, StagedData } from "../../stacks/staged-data.ts";
 import { stack } from "../../stacks/staged-stack.ts";

@@ -1,4 +1,4 @@
-import { STACK_LABEL } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import type { Mount } from "@waggle/swarm-state";
 import { beforeEach, expect, test } from "vitest";
 import { app, named, StagedData } from "../../stacks/staged-data.ts";

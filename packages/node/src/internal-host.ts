@@ -18,7 +18,6 @@ export {
 export {
   USUAL_ENGINE_SOCKET,
   awaitEngine,
-  contextHost,
   findEngine,
   type EngineSearch,
 } from "./system/find-engine.ts";

@@ -2,7 +2,6 @@
 export { readIdentity } from "./base/identity/identity-file.ts";
 export { type Identity } from "./base/identity/identity.ts";
 export { formatUnlockKey, parseUnlockKey } from "./base/identity/autolock.ts";
-export { checkBackup, type BackupHeader } from "./membership/backup/backup-file.ts";
 export { assertCanListen } from "./peer/network/cannot-listen.ts";
 export {
   DEFAULT_PORT,
