@@ -1,4 +1,4 @@
-// Entry point for programs that start or locate a node on this machine. It does not load the node's
+// For Waggle's app, which starts or locates a node on this machine. It does not load the node's
 // implementation.
 export { NodeError } from "./base/errors.ts";
 export {

@@ -1,4 +1,4 @@
-// For tools that examine a machine, a data directory or a backup without a running node.
+// For Waggle's app, which examines a machine or a data directory without a running node.
 export { readIdentity } from "./base/identity/identity-file.ts";
 export { type Identity } from "./base/identity/identity.ts";
 export { formatUnlockKey, parseUnlockKey } from "./base/identity/autolock.ts";

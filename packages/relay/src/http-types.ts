@@ -108,9 +108,9 @@ export interface RouteStats {
   /** Answered requests by class of status: five numbers, for 1xx (WebSockets) to 5xx. */
   readonly statusCounts: readonly number[];
   /**
-   * Answered requests by the time until the head of the response. One number for each of
-   * {@link LATENCY_BOUNDS_MS}, and a last one for slower requests. Each request counts in one of
-   * them.
+   * Answered requests by the time until the head of the response. One number for each of 5, 10, 25,
+   * 50, 100, 250, 500, 1,000, 2,500 and 10,000 ms, and a last one for slower requests. Each request
+   * counts in one of them.
    */
   readonly latencyCounts: readonly number[];
   readonly latencySumMs: number;

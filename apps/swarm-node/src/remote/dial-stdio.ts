@@ -14,7 +14,7 @@ const PING_TIMEOUT_MS = 20_000;
  */
 const DIAL_REPORT_INTERVAL_MS = 1_000;
 
-/** Written out here, because `@waggle/node/host` would slow down the start of each connection. */
+/** Written out here, because loading `@waggle/node` would slow down each connection. */
 const [ROOT_DIRECTORY, SHARED_SOCKET] = ["/var/lib/waggle", "/run/waggle/docker.sock"];
 
 /**

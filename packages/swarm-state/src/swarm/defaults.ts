@@ -31,7 +31,7 @@ export const DEFAULT_RESTART_POLICY: RestartPolicy = Object.freeze({
   windowMs: 0,
 });
 
-/** A task spec with defaults: any node, no resource limits, {@link DEFAULT_RESTART_POLICY}. */
+/** A task spec with defaults: any node, no resource limits, a restart 5 s after each end. */
 export function defaultTaskSpec(
   container: Pick<ContainerSpec, "image"> & Partial<ContainerSpec>,
 ): TaskSpec {

@@ -25,10 +25,7 @@ export interface Artifact extends ObjectWithoutSpec {
   readonly digest: string;
   /** The artifact's blobs, without duplicates. The first is the manifest. */
   readonly blobs: readonly BlobReference[];
-  /**
-   * The IDs of the nodes that store all blobs. Only those that are still managers count; see
-   * {@link holdersOf}.
-   */
+  /** The IDs of the nodes that store all blobs. Only those that are still managers count. */
   readonly holders: readonly string[];
   /**
    * When the artifact became unused (unreferenced, and not requested by any client), in Unix

@@ -111,8 +111,8 @@ export interface ContainerSpec {
   readonly bundle?: string | undefined;
   readonly user: string;
   /**
-   * Empty, or the default `SIGTERM`: the image's signal, or else SIGTERM. See
-   * {@link EXPLICIT_SIGTERM}.
+   * Empty, or the default `SIGTERM`: the image's signal, or else SIGTERM. The spelling `SIGterm`
+   * overrides the image's signal.
    */
   readonly stopSignal: string;
   /** Time between the stop signal and SIGKILL. Default 10 000. */

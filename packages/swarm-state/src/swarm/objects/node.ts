@@ -199,10 +199,7 @@ export interface Node extends ObjectMeta {
   readonly spec: NodeSpec;
   /** Absent until the node's first session. */
   readonly description: NodeDescription | undefined;
-  /**
-   * The name that the node gave when it joined. Absent when its description has it; see
-   * {@link hostnameOf}.
-   */
+  /** The name that the node gave when it joined. Absent when its description has it. */
   readonly hostname?: string | undefined;
   readonly status: NodeStatus;
   readonly manager: ManagerMembership | undefined;

@@ -117,10 +117,7 @@ export interface CopyInventory {
  */
 export interface Volume extends ObjectWithoutSpec {
   readonly kind: "volume";
-  /**
-   * As in the Docker Engine; `SERVICE.SLOT:PATH` for a host path. The id follows from it; see
-   * {@link volumeId}.
-   */
+  /** As in the Docker Engine; `SERVICE.SLOT:PATH` for a host path. The id follows from it. */
   readonly name: string;
   /**
    * The node that holds the data, which may since have been removed. Empty if the volume was

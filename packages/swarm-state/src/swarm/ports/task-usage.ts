@@ -18,9 +18,6 @@ export interface TaskUsage {
   readonly taskId: string;
   /** `null` if the task does not run, or could not be measured. */
   readonly current: UsagePoint | null;
-  /**
-   * One point for each {@link USAGE_STEP_MS}, the newest last. `null`: nothing was measured in that
-   * step.
-   */
+  /** One point for each 10 s, the newest last. `null`: nothing was measured in that step. */
   readonly history: readonly (UsagePoint | null)[];
 }

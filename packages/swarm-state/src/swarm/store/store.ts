@@ -171,7 +171,7 @@ export interface SwarmStore {
   /**
    * Forks the committed state, also on a follower. It takes constant time. `now` returns the time
    * of the fork's transactions.
-   * @throws StoreError `busy` if {@link FORKS_MAX} forks are open.
+   * @throws StoreError `busy` if four forks are open.
    */
   fork(options: { readonly now: () => number }): StateFork;
   /** The latest `updatedAtMs` that was ever applied, or `-Infinity` in a new store. */

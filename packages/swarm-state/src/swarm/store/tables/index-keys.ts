@@ -19,17 +19,17 @@ import { textKeys } from "./text-index.ts";
  * | index | key | finds |
  * | --- | --- | --- |
  * | `service`, `node` | an id | tasks of the service or node; volumes of the node |
- * | `replica` | {@link replicaKey}; `SERVICE.SLOT` | tasks of the replica, including ended ones; its own volumes and paths |
+ * | `replica` | `replicaKey`; `SERVICE.SLOT` | tasks of the replica, including ended ones; its own volumes and paths |
  * | `state` | `new`, `pending`; `down`; `moving`, `standby` | tasks that wait for the scheduler; nodes that are down; volumes with a move, with a standby |
- * | `desired` | a value of {@link shownDesiredState} | tasks with the desired state |
+ * | `desired` | a value of `shownDesiredState` | tasks with the desired state |
  * | `role` | `manager`, `worker`; `member` | nodes with the desired role; nodes in the Raft group |
  * | `running` | an id | running tasks of the service |
- * | `job` | {@link jobKey} | tasks of the job's run that should run now or soon |
+ * | `job` | `jobKey` | tasks of the job's run that should run now or soon |
  * | `network` | an id | tasks, nodes and services in the network |
- * | `address` | {@link addressKey} | tasks, nodes and services with the address; the node of an attachment |
+ * | `address` | `addressKey` | tasks, nodes and services with the address; the node of an attachment |
  * | `attachment` | an id | the node with the attachment |
  * | `subnet` | see `subnet-index.ts` | nodes with routes or addresses in a subnet; networks that overlap it |
- * | `port` | {@link portKey} | services that publish the port |
+ * | `port` | `portKey` | services that publish the port |
  * | `host` | a host name; `*` | services with a route for the name; with any route |
  * | `mode` | `global`, `replicated`, `global-job`, `replicated-job`, `ingress`; `overlay`, `overlay-over-ipv4`, `relay` | services of the mode; the ingress networks, also retired ones; nodes with overlay networks, with those between IPv4 addresses, or with only a relay |
  * | `secret`, `config` | an id | services that use it, in tasks or routes |
@@ -37,7 +37,7 @@ import { textKeys } from "./text-index.ts";
  * | `blob` | a digest | artifacts with the blob |
  * | `label` | `NAME`, `NAME=VALUE` | nodes, services, networks, secrets and configs with the label; volumes by their owner, as `STACK_LABEL=OWNER` |
  * | `engine-label` | `NAME`, `NAME=VALUE` | nodes whose Engine has the label |
- * | `id-part`, `name-part` | one of {@link textKeys} | networks whose id or name contains the key |
+ * | `id-part`, `name-part` | one of `textKeys` | networks whose id or name contains the key |
  * | `volume` | a name; `mountedKey`; `{{` | tasks with the local volume or path; nodes that have it; services that name it, perhaps as a template; services that give it a driver; services with a template for a name |
  * | `standby` | the id of a node or a store | volumes that have their standby copy there, or get the next one |
  * | `vxlan` | a VXLAN id | the network with this VXLAN id |
