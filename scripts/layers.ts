@@ -127,7 +127,7 @@ const agent: Layers = [
   ["options.ts", "space", "worker"],
   ["contact-policy.ts", "executor-set.ts"],
   "agent.ts",
-  ["index.ts", "internal.ts"],
+  ["index.ts", "internal.ts", "internal-abandoned.ts"],
 ];
 
 const dockerExecutor: Layers = [

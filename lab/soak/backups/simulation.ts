@@ -82,12 +82,12 @@ class Run {
   async #changeOther(): Promise<string> {
     const [random, site, storage, user] = [this.#random, this.#site, this.#storage, this.#user];
     const interrupt = async (): Promise<void> => {
-      await site.api.runOffsite!({ resume: false });
+      await site.api.runOffsite({ resume: false });
       await site.clock.advance(random.range(0, 10_000));
       site.changeLeader();
     };
     const acts: Record<string, () => unknown> = {
-      run: () => site.api.runOffsite!({ resume: false }),
+      run: () => site.api.runOffsite({ resume: false }),
       "new leader": () => site.changeLeader(),
       "new leader during a backup": interrupt,
       "bucket fails": () => (storage.failureRate = random.pick([0.1, 0.3, 1])),
@@ -117,9 +117,9 @@ class Run {
 
   async #confirmShrinks(): Promise<void> {
     const { api } = this.#site;
-    const { backups, details } = (await api.getOffsite!())!;
+    const { backups, details } = (await api.getOffsite())!;
     for (const { name, shrinks } of [...backups, ...(details?.unchecked ?? [])]) {
-      if (shrinks !== undefined) await api.confirmOffsite!({ name });
+      if (shrinks !== undefined) await api.confirmOffsite({ name });
     }
     if (this.#model.awaitsConfirmation) this.#say("shrink confirmed");
     this.#model.confirmShrinks();
@@ -132,7 +132,7 @@ class Run {
     await clock.advance(RECOVERY_MS + PERIOD_MS - ((clock.now() + RECOVERY_MS) % PERIOD_MS) - 1);
     const violation = await this.#model.check(this.#user.safe);
     if (violation !== undefined) return violation;
-    const { backups, problem, details } = (await api.getOffsite!())!;
+    const { backups, problem, details } = (await api.getOffsite())!;
     if (problem === "failed" || problem === "late") return `5. backups stay ${problem}`;
     const { url, keep, keptFor = {} } = details!;
     const series = /-\w+-/.exec(backups[0]!.name)![0];
@@ -153,7 +153,7 @@ class Run {
   }
 
   async #status() {
-    return (await this.#site.api.getOffsite!())!.details!;
+    return (await this.#site.api.getOffsite())!.details!;
   }
 
   #newVersion(life: number, bytes: number): Version {

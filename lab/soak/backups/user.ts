@@ -91,13 +91,13 @@ function clientOf({ api }: Site): Pick<OffsiteBackups, "inspect" | "set" | "upda
       exclude: json.Exclude ?? [],
       asIs: [],
     };
-    return { KeyChanged: (await api[method]!({ settings })).isKeyChanged };
+    return { KeyChanged: (await api[method]({ settings })).isKeyChanged };
   };
   return {
     set: store("setOffsite"),
     update: store("updateOffsite"),
     inspect: async () => {
-      const details = (await api.getOffsite!())?.details;
+      const details = (await api.getOffsite())?.details;
       if (details === undefined) return { Configured: false, Backups: [] };
       const {
         url: URL,

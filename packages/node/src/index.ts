@@ -9,4 +9,5 @@ export { NodeError, type NodeErrorCode } from "./base/errors.ts";
 export type { Logger } from "./base/logger.ts";
 export type { Platform } from "./base/platform.ts";
 export { type NodeOptions, type RunningNode, startNode } from "./node.ts";
+export { type EngineSearch, findEngine } from "./system/find-engine.ts";
 export { systemPlatform } from "./system/platform.ts";

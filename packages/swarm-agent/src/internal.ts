@@ -8,6 +8,4 @@ export { countForGc, withPeriodicGc } from "./system/periodic-gc.ts";
 export { readDiskSpace } from "./system/disk-space.ts";
 export { readTcpSockets, type TcpSocket } from "./system/tcp-sockets.ts";
 export { engineSeesPath } from "./docker/engine/path-visibility.ts";
-export { endAbandonedProcesses, findAbandonedNodes } from "./process/abandoned.ts";
 export { createDiskMeter, type DiskMeter } from "./space/disk-meter.ts";
-export { endAbandonedContainers } from "./docker/abandoned.ts";

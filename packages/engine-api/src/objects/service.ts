@@ -40,7 +40,7 @@ export function writeService(
       ? {
           RunningTasks: view.runningTasks,
           DesiredTasks: view.desiredTasks,
-          CompletedTasks: view.completedTasks ?? 0,
+          CompletedTasks: view.completedTasks,
         }
       : undefined,
     JobStatus: jobStatus && {
@@ -82,7 +82,7 @@ function writeEndpoint(
  */
 function writeJobState({
   service,
-  completedTasks = 0,
+  completedTasks,
   failedTask,
 }: ServiceView): UpdateStatusJson | undefined {
   if (service.schedule !== undefined) {

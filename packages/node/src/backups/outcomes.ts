@@ -30,12 +30,12 @@ export function lacksData(volume: PinnedVolumeJson): boolean {
   if (awaited !== undefined || node?.State === "removed") return true;
   const hasReported = ["active", "pause", "drain"].includes(node?.State ?? "");
   const mustHaveCopy = hasReported && volume.New !== true && volume.Move === undefined;
-  return mustHaveCopy && copies?.every(({ Node }) => Node.ID !== node?.ID) === true;
+  return mustHaveCopy && copies.every(({ Node }) => Node.ID !== node?.ID);
 }
 
 /** The outcome of a volume that gets no data from the backup. */
 export function outcomeWithoutBackup(volume: PinnedVolumeJson): Outcome {
-  const { Name: name, Node: node, Copies: copies = [], Blocked: isBlocked } = volume;
+  const { Name: name, Node: node, Copies: copies, Blocked: isBlocked } = volume;
   const newer = copies.filter(({ MayBeNewer }) => MayBeNewer === true);
   if (isBlocked === true) {
     const problem = nodeReportProblem(newer, volume.SilentNodes);
@@ -65,7 +65,7 @@ export function outcomeWithoutBackup(volume: PinnedVolumeJson): Outcome {
 export function outcomesOfOthers(volumes: readonly PinnedVolumeJson[]): VolumeOutcome[] {
   const isWorthALine = (volume: PinnedVolumeJson): boolean => {
     if (pathOfPin(volume.Name) !== undefined) return lacksData(volume);
-    const hasFiles = volume.Copies?.some(({ Empty }) => Empty !== true) === true;
+    const hasFiles = volume.Copies.some(({ Empty }) => Empty !== true);
     return volume.Node !== undefined || volume.Blocked === true || hasFiles;
   };
   return volumes

@@ -49,7 +49,7 @@ function awaitsNodeReports(
   selfId: string,
   { force }: RestoreSwarmOptions,
 ): boolean {
-  const { Node: node, SilentNodes: silent, Copies: copies = [] } = volume;
+  const { Node: node, SilentNodes: silent, Copies: copies } = volume;
   // Until this node's agent has connected, the managers only have the report of the lost machine
   // that it replaces.
   if (node?.ID === selfId && node.State === "unknown") return true;

@@ -30,7 +30,7 @@ function changeText({ Empty, ChangedAt }: VolumeCopyJson): string {
 
 /** The copies that may have writes which a backup of this time lacks. */
 export function newerThanBackup(
-  { Copies = [] }: PinnedVolumeJson,
+  { Copies }: PinnedVolumeJson,
   backupAtMs: number,
 ): VolumeCopyJson[] {
   return Copies.filter(
@@ -44,7 +44,7 @@ export function newerThanBackup(
  * last.
  */
 export function choicesOf(volume: PinnedVolumeJson, backupAtMs?: number): RestoreChoice[] {
-  const { Name: name, Copies: copies = [], Standby: standby } = volume;
+  const { Name: name, Copies: copies, Standby: standby } = volume;
   const old = copies.filter((copy) => isOldCopy(volume, copy));
   const choiceOf = (copy: VolumeCopyJson): RestoreChoice => ({
     Data: old.includes(copy)

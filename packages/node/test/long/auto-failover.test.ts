@@ -73,7 +73,7 @@ describe("a volume fails over", () => {
 
     await swarm.settle(standby.start());
     for (const name of ["data", "log"]) {
-      await swarm.settle(site.control.removeVolume!({ name, nodeId: home.nodeId }));
+      await swarm.settle(site.control.removeVolume({ name, nodeId: home.nodeId }));
     }
     await site.untilArmed();
   });
@@ -93,7 +93,7 @@ describe("a volume fails over", () => {
       "the verdict",
       () => site.view?.get("node", site.home.nodeId!)?.status.state === "down",
     );
-    await site.swarm.settle(site.control.failoverVolume!({ name: "data" }));
+    await site.swarm.settle(site.control.failoverVolume({ name: "data" }));
     expect(site.answering).toEqual([site.home.number]);
     await untilFailedOver(site);
     expect(site.volume?.standby?.lastFailover).toBeUndefined();

@@ -424,9 +424,9 @@ test("a late backup is an alert until the next one, and a restored backup counts
   });
   await run.call(NEW, ({ swarm }) => swarm.leave());
   await run.call(MANAGER, ({ nodes }) => nodes.remove("host-3", { force: true }));
-  await run.settle(run.control.setAlerts!({ urls: { webhook: "https://chat.example.com/hook" } }));
+  await run.settle(run.control.setAlerts({ urls: { webhook: "https://chat.example.com/hook" } }));
   const record = (withVolumes: boolean) =>
-    run.call(MANAGER, async ({ swarm }) => swarm.recordBackup?.({ withVolumes }));
+    run.call(MANAGER, async ({ swarm }) => swarm.recordBackup({ withVolumes }));
   await record(true);
   await run.call(MANAGER, ({ swarm }) =>
     swarm.update((spec) => ({ ...spec, ExpectBackup: 300e9 })),

@@ -241,7 +241,7 @@ test("a machine that shuts down leaves a fresh copy", async () => {
   await swarm.advance(15_000);
   const { rows } = application.read(home);
   await swarm.settle(home.stop({ stopTasks: true }));
-  await swarm.settle(site.control.failoverVolume!({ name: ROWS }));
+  await swarm.settle(site.control.failoverVolume({ name: ROWS }));
   await within(site, 45, () => application.database);
   expect(application.read(site.home).rows).toBeGreaterThan(rows);
 });

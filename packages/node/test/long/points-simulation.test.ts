@@ -30,7 +30,7 @@ test("a swarm of one node keeps points there, and a second node takes the next o
   const { run, home } = shop;
   const point = await shop.mark("good");
   await shop.mark("ruined");
-  await expect(run.settle(run.control.failoverVolume!({ name: DATA }))).rejects.toThrow(
+  await expect(run.settle(run.control.failoverVolume({ name: DATA }))).rejects.toThrow(
     "only points in time on its own node",
   );
   expect([await shop.restore({ point }), shop.texts()]).toEqual([undefined, ["good", "good"]]);
@@ -54,7 +54,7 @@ test.each(["failover", "move"])("points outlive a %s, and then expire", async (k
   await shop.mark("ruined");
   const request = { name: DATA, nodeId: standby.nodeId! };
   await run.settle(
-    kind === "move" ? run.control.moveVolume(request) : run.control.failoverVolume!({ name: DATA }),
+    kind === "move" ? run.control.moveVolume(request) : run.control.failoverVolume({ name: DATA }),
   );
   expect([await shop.untilMoved(), shop.texts(standby)]).toEqual([undefined, ["ruined", "ruined"]]);
   await shop.mark("later");
@@ -90,7 +90,7 @@ test("a store on a full disk deletes its oldest points, and reports that", async
   const oldest = await shop.mark("a");
   shop.standby.tasks.volumes.stores.roomForPoints = 1;
   const kept = [await shop.mark("b"), await shop.mark("c")];
-  const { entries, warnings } = await shop.run.settle(shop.run.control.getVolumeHistory!(DATA));
+  const { entries, warnings } = await shop.run.settle(shop.run.control.getVolumeHistory(DATA));
   expect(entries.map(({ id }) => id)).toEqual(kept.toReversed());
   expect(warnings).toEqual([expect.stringContaining("old points were given up")]);
   expect(shop.volume()?.standby?.copy?.points?.gaveUpAtMs).toBeDefined();
@@ -114,10 +114,10 @@ test("a failover refuses a damaged copy, unless the user allows that", async () 
   home.crash("power");
   standby.tasks.volumes.stores.damage(shop.storeId);
   await run.timeUntil(() => run.node(home.number).status.state === "down", 500);
-  await run.settle(run.control.failoverVolume!({ name: DATA }));
+  await run.settle(run.control.failoverVolume({ name: DATA }));
   expect(await shop.untilMoved()).toMatch(/is damaged.*No volume was changed.*--allow-damage/);
   expect([shop.home, shop.texts(standby)]).toEqual([home, [undefined, undefined]]);
-  await run.settle(run.control.failoverVolume!({ name: DATA, allowDamage: true }));
+  await run.settle(run.control.failoverVolume({ name: DATA, allowDamage: true }));
   expect([await shop.untilMoved(), shop.texts()]).toEqual([undefined, ["first?", "first?"]]);
 });
 
@@ -131,7 +131,7 @@ async function startAnew(): Promise<{ shop: Bookshop; storeId: string; point: st
   // The first points follow in a store of their own. Without it, the new swarm finds only one.
   await run.timeUntil(() => home.tasks.volumes.stores.copies.size === 0, 500);
   const [first] = shop.volume()!.standby!.earlier!;
-  await run.settle(run.control.removeVolume!({ name: storeVolumeName(first!.storeId) }));
+  await run.settle(run.control.removeVolume({ name: storeVolumeName(first!.storeId) }));
   const point = await shop.mark("good");
   await shop.mark("last");
   const { storeId } = shop;
@@ -153,7 +153,7 @@ test("a new swarm lists, exports and adopts a copy, and starts nothing empty bes
   expect(await exported(shop, 2, { point })).toBe("good");
   await expect(shop.deploy({})).rejects.toThrow(/would start empty.*volume failover/);
 
-  await run.settle(run.control.failoverVolume!({ name: DATA }));
+  await run.settle(run.control.failoverVolume({ name: DATA }));
   expect([await shop.untilMoved(), shop.texts()]).toEqual([undefined, ["last", "last"]]);
   expect((await shop.deploy({})).state).toBe("deployed");
   await shop.mark("later");
@@ -163,7 +163,7 @@ test("a new swarm lists, exports and adopts a copy, and starts nothing empty bes
 test("`volume rm` deletes a store that gets no copies, and no other", async () => {
   const { shop, storeId } = await startAnew();
   const { run } = shop;
-  const remove = (name: string) => run.settle(run.control.removeVolume!({ name }));
+  const remove = (name: string) => run.settle(run.control.removeVolume({ name }));
   await expect(remove(DATA)).rejects.toThrow(`volume rm ${storeVolumeName(storeId)}`);
   await expect(remove(storeVolumeName("z".repeat(25)))).rejects.toThrow("no node has a copy");
   await remove(storeVolumeName(storeId));

@@ -194,7 +194,7 @@ test("the copy outlives its service, until all its volumes are removed", async (
   await run.advance(70_000);
   for (const name of ["data", "log"]) {
     expect([(await db.status(name))?.state, db.stores]).toEqual(["kept", [3]]);
-    await run.settle(run.control.removeVolume!({ name }));
+    await run.settle(run.control.removeVolume({ name }));
     await run.advance(2_000);
     expect(db.volume(name)).toBeUndefined();
   }

@@ -120,11 +120,11 @@ export class Bookshop {
   }
 
   async history(name = DATA): Promise<readonly HistoryEntry[]> {
-    return (await this.run.settle(this.run.control.getVolumeHistory!(name))).entries;
+    return (await this.run.settle(this.run.control.getVolumeHistory(name))).entries;
   }
 
   beginRestore(request: Partial<VolumeRestoreRequest>): Promise<Volume> {
-    return this.run.settle(this.run.control.restoreVolume!({ name: DATA, ...request }));
+    return this.run.settle(this.run.control.restoreVolume({ name: DATA, ...request }));
   }
 
   /** Returns the failure, if there is one. */

@@ -87,7 +87,7 @@ export class Database {
   }
 
   failOver(): Promise<Volume> {
-    return this.run.settle(this.run.control.failoverVolume!({ name: "data" }));
+    return this.run.settle(this.run.control.failoverVolume({ name: "data" }));
   }
 
   moveTo({ nodeId = "" }: SimulatedHost): Promise<Volume> {

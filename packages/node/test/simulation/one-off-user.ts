@@ -43,7 +43,7 @@ export async function runOneOff(options: Options, control: ControlApi): Promise<
   const env = [`SIMULATED_RUN_MS=${random.pick([100, 2_000, 600_000])}`];
   const command = { args: ["migrate"], env, user: "", dir: "", stdin: false, tty: false };
   const target = random.chance(0.7) ? { service: "shop_api" } : ofProfile();
-  const { id } = await control.createOneOff!({ ...target, command });
+  const { id } = await control.createOneOff({ ...target, command });
   count("create a one-off command");
   for (let polls = random.integer(POLLS_MAX); polls > 0; polls--) {
     await swarm.sleep(POLL_MS);
@@ -56,7 +56,7 @@ export async function runOneOff(options: Options, control: ControlApi): Promise<
     );
   }
   if (random.chance(0.5)) count("abandon a one-off command");
-  else await control.removeOneOff!({ id });
+  else await control.removeOneOff({ id });
 }
 
 async function attach(host: SimulatedHost, id: string, checker: OneOffChecker): Promise<void> {

@@ -158,7 +158,7 @@ class Run {
 
   async #setAlerts(random: Random): Promise<void> {
     this.#state.receiver.answer = () => random.pick([200, 200, 503, "hang", "lose"] as const);
-    await this.#swarm.settle(this.#swarm.leader!.manager!.control.setAlerts!({ urls: ALERT_URLS }));
+    await this.#swarm.settle(this.#swarm.leader!.manager!.control.setAlerts({ urls: ALERT_URLS }));
   }
 
   /** It ends without alerts, because a disaster takes the state back to messages that were sent. */

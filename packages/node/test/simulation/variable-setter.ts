@@ -11,7 +11,7 @@ export class VariableSetter {
 
   async act(control: ControlApi): Promise<void> {
     const set = async (name: string): Promise<void> => {
-      await control.updateVariables!({ stack: SHOP, set: [{ name, value: name }], remove: [] });
+      await control.updateVariables({ stack: SHOP, set: [{ name, value: name }], remove: [] });
       this.#confirmed.push(name);
     };
     await Promise.all([set(`V${++this.#count}`), set(`V${++this.#count}`)]);

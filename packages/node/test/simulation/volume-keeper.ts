@@ -81,7 +81,7 @@ export class VolumeKeeper {
     if (volumes.length === 0) return;
     const { name, nodeId } = random.pick(volumes).volume;
     // The old copies on other nodes are left out, because a move can replace them meanwhile.
-    const history = await control.getVolumeHistory!(name);
+    const history = await control.getVolumeHistory(name);
     const entries = history.entries.filter(({ id }) => !id.startsWith("on-"));
     if (entries.length === 0) return;
     const entry = random.pick(entries);
@@ -188,7 +188,7 @@ export class VolumeKeeper {
     const access = connectVolumes(member.network, node, timeout.signal);
     const options = { moveId: uploadId, attempt: 0, labels: {} };
     const archive = Readable.from([Buffer.from(text)]);
-    if (access.files && !(await access.files.obstacle())) {
+    if (!(await access.files.obstacle())) {
       await access.files.stage(name, archive, options);
     } else {
       await access.write(stagingVolumeName(uploadId), archive, { ...options, replaces: false });

@@ -1,4 +1,3 @@
-import type { Client } from "@waggle/client";
 import { expect, test } from "vitest";
 import { SpaceConditions } from "../../src/worker/space-conditions.ts";
 import { ALERT_URLS, AlertReceiver } from "../simulation/alert-receiver.ts";
@@ -63,7 +62,7 @@ test("a worker's read-only disk with free space gives an alert, and stays in the
   run.host(2).disk.isDataReadOnly = true;
   await run.advance(120_000);
   expect(receiver.messages[0]?.text).toContain("the disk at /data is read-only");
-  const nodes = await run.call(1, (client) => (client as Client).disks());
+  const nodes = await run.call(1, (client) => client.disks());
   expect(nodes.map(({ Disks }) => Disks[0]!.ReadOnly)).toEqual([undefined, true]);
   run.host(2).disk.isDataReadOnly = false;
   await run.advance(120_000);
@@ -73,7 +72,7 @@ test("a worker's read-only disk with free space gives an alert, and stays in the
 test("the report names a node that does not answer", async () => {
   const run = await startScenario(1, 1);
   run.host(2).crash("power");
-  const [answered, silent] = await run.call(1, (client) => (client as Client).disks());
+  const [answered, silent] = await run.call(1, (client) => client.disks());
   expect(answered!.Disks).toMatchObject([{ MountPoint: "/data", Room: { FreeBytes: 100e9 } }]);
   expect(silent).toMatchObject({ Hostname: "host-2", Disks: [] });
   expect(silent!.Error).toBeDefined();

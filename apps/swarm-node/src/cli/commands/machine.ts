@@ -62,7 +62,10 @@ export function addMachineCommands(program: CliCommand, io: CliIo): void {
       "install this release on all machines, workers first and the leader last. Stops at the first failure; tasks keep running",
     )
     .argument("[machine...]", `machines to update: ${MACHINE}`)
-    .flag("-f, --force", "update even if an application cluster on the machine is missing a member")
+    .flag(
+      "-f, --force",
+      "update even if an application cluster is missing a member, or an embedded node reports an old version",
+    )
     .option("--install", "install a library that Node.js needs, if it is missing (default: ask)")
     .option(
       "--parallelism <number>",

@@ -131,7 +131,7 @@ async function restore(
   const begun = await source.begin(options.node && (await resolveSelf(client, options.node)));
   const describe = ({ Node: node }: PinnedVolumeJson): string => {
     const aside = `before-restore-${(begun.Move?.GroupID ?? "").slice(0, 8)}`;
-    const wasHere = before.some(({ Copies }) => Copies?.some((copy) => copy.Node.ID === node?.ID));
+    const wasHere = before.some(({ Copies }) => Copies.some((copy) => copy.Node.ID === node?.ID));
     return renderLines([
       ...own.map(
         (each) => `Volume ${each} on node ${node?.Hostname} has the data of ${source.text}.`,

@@ -58,7 +58,7 @@ export async function measureVolumes(
   }
 }
 
-function measuredBytes({ Node, New, Copies = [] }: PinnedVolumeJson): number | undefined {
+function measuredBytes({ Node, New, Copies }: PinnedVolumeJson): number | undefined {
   const hasNothingToSave = New === true || Node?.State === "down" || Node?.State === "removed";
   if (hasNothingToSave) return 0;
   const copy = Copies.find((each) => each.Node.ID === Node?.ID);

@@ -7,7 +7,7 @@ import {
   endAbandonedContainers,
   endAbandonedProcesses,
   findAbandonedNodes,
-} from "@waggle/swarm-agent/internal";
+} from "@waggle/swarm-agent/internal/abandoned";
 import { createProcessExecutor } from "@waggle/swarm-agent/process";
 import { oneAtATime, singleFlight } from "@waggle/swarm-state/internal";
 import type { NodeContext } from "../../base/context.ts";

@@ -168,7 +168,7 @@ export async function runOneOff(session: Session): Promise<void> {
   say(session, `run ${service}`);
   const env = ["ROLE=one-off", "SIMULATED_RUN_MS=8000"];
   const command = { args: ["import"], env, user: "", dir: "", stdin: false, tty: false };
-  const { id } = await control.createOneOff!({ service, command });
+  const { id } = await control.createOneOff({ service, command });
   const taskOf = async () => (await control.listTasks()).find(({ serviceId }) => serviceId === id);
   const reaches = (state: string) =>
     eventually(

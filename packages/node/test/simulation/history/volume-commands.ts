@@ -12,12 +12,12 @@ import { rollBackWithData } from "./stack-commands.ts";
 export async function restore(session: Session): Promise<void> {
   const { control, random, model } = session;
   const name = random.pick(VOLUMES);
-  const { entries } = await control.getVolumeHistory!(name);
+  const { entries } = await control.getVolumeHistory(name);
   if (entries.length === 0) return;
   const { id, atMs = 0 } = random.pick(entries);
   say(session, `volume restore ${name} ${id}, of ${timeText(atMs - EPOCH_MS)}`);
   const beganMs = session.swarm.nowMs;
-  if (!(await follow(session, "restore", () => control.restoreVolume!({ name, point: id })))) {
+  if (!(await follow(session, "restore", () => control.restoreVolume({ name, point: id })))) {
     return;
   }
   model.checkRestored(name, atMs - EPOCH_MS, beganMs);
@@ -52,7 +52,7 @@ export async function failOver(session: Session): Promise<void> {
   for (const name of names) {
     say(session, `volume failover ${name} from ${home.name}`);
     const beganMs = session.swarm.nowMs;
-    const begun = await follow(session, "failover", () => control.failoverVolume!({ name }));
+    const begun = await follow(session, "failover", () => control.failoverVolume({ name }));
     if (begun === undefined && !dies) return;
     check(begun?.move?.failover !== undefined, "a fresh standby can take over");
     model.checkRestored(name, begun.move.failover.atMs - EPOCH_MS, beganMs);
@@ -138,7 +138,7 @@ async function follow(session: Session, command: string, begin: () => Promise<Vo
 }
 
 async function pointsOf({ control }: Session, names: readonly string[]): Promise<HistoryEntry[]> {
-  const histories = await Promise.all(names.map((name) => control.getVolumeHistory!(name)));
+  const histories = await Promise.all(names.map((name) => control.getVolumeHistory(name)));
   return histories.flatMap(({ entries }) => entries.filter(({ storeId }) => storeId !== undefined));
 }
 

@@ -130,7 +130,7 @@ class Trial {
     const service = name.replace(/_data$/, "");
     const runs = (): boolean => this.#hostsOf(service).size > 0;
     if (hasLeader && !runs()) {
-      const failover = swarm.leader!.manager!.control.failoverVolume!({ name });
+      const failover = swarm.leader!.manager!.control.failoverVolume({ name });
       const refusal = await swarm.settle(failover).then(() => undefined, messageOf);
       check(survivor !== undefined || refusal !== undefined, "lost data has no copy", name);
       await swarm.advance(refusal === undefined ? 35_000 : 0);
