@@ -203,10 +203,7 @@ class Monitor implements NodeMonitor {
   }
 
   /** Records an open session. Returns whether the node exists. */
-  #open(
-    managerId: string,
-    { nodeId, sessionId }: Omit<SessionsAnnounced, "stateVersion">["sessions"][number],
-  ): boolean {
+  #open(managerId: string, { nodeId, sessionId }: SessionsAnnounced["sessions"][number]): boolean {
     if (this.#store.view().get("node", nodeId) === undefined) return false;
     this.#sessionOwners.add(managerId);
     this.#recordOf(nodeId).opened(sessionId, managerId, this.#clock.now());

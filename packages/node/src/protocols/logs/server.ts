@@ -3,7 +3,7 @@ import type { Connection } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
 import { LOG_REQUEST_TIMEOUT_MS, LOG_STREAMS_MAX } from "../limits.ts";
-import { BatchSender } from "./line-sender.ts";
+import { BatchSender } from "./batch-sender.ts";
 import {
   decodeLogRequest,
   encodeLogBacklog,

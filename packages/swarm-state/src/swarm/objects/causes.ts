@@ -87,11 +87,6 @@ export interface NodeOutage {
   readonly isHeld?: boolean | undefined;
 }
 
-/** A field that is stored only to explain a decision. */
-export function cause<T>(schema: Schema<T>): Schema<T | undefined> {
-  return optional(schema);
-}
-
 export const stopCauseSchema: Schema<StopCause> = oneOf(STOP_CAUSES);
 
 export const taskOriginSchema: Schema<TaskOrigin> = record<TaskOrigin>({

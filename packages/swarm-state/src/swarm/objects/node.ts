@@ -5,7 +5,7 @@ import type { Schema } from "../../helpers/schema/schema.ts";
 import { type Attachment, attachmentSchema } from "./attachment.ts";
 import { issuedCertificateSchema, issuerSchema } from "./authority.ts";
 import type { IssuedCertificate, Issuer } from "./authority.ts";
-import { cause, type NodeOutage, nodeOutageSchema } from "./causes.ts";
+import { type NodeOutage, nodeOutageSchema } from "./causes.ts";
 import {
   amount,
   labels,
@@ -330,6 +330,6 @@ export const nodeSchema: Schema<Node> = record<Node>({
   addresses: optional(list(networkAddressSchema, LIST_ITEMS_MAX)),
   attachments: optional(list(attachmentSchema, LIST_ITEMS_MAX)),
   certificate: optional(issuedCertificateSchema),
-  outage: cause(nodeOutageSchema),
+  outage: optional(nodeOutageSchema),
   returnedAtMs: optional(amount),
 });

@@ -2,7 +2,7 @@ import { LIST_ITEMS_MAX } from "../limits.ts";
 import { list, optional, record, variants } from "../../helpers/schema/composites.ts";
 import { flag, integer, number, oneOf } from "../../helpers/schema/scalars.ts";
 import type { Schema } from "../../helpers/schema/schema.ts";
-import { cause, type UpdateFailure, updateFailureSchema } from "./causes.ts";
+import { type UpdateFailure, updateFailureSchema } from "./causes.ts";
 import { amount, count, longText, portNumber, requiredName, shortText } from "./fields.ts";
 import { annotationFields, type Annotations, metaFields, type ObjectMeta } from "./meta.ts";
 import { type NetworkAddress, networkAddressSchema } from "./network-address.ts";
@@ -209,7 +209,7 @@ export const serviceSchema: Schema<Service> = record<Service>({
       startedAtMs: number(),
       completedAtMs: optional(number()),
       message: longText,
-      failure: cause(updateFailureSchema),
+      failure: optional(updateFailureSchema),
     }),
   ),
   endpoint: optional(

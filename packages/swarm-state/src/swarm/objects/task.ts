@@ -2,7 +2,7 @@ import { list, optional, record, shared } from "../../helpers/schema/composites.
 import { flag, integer, number, oneOf } from "../../helpers/schema/scalars.ts";
 import type { Schema } from "../../helpers/schema/schema.ts";
 import { LIST_ITEMS_MAX } from "../limits.ts";
-import { cause, restartLoopSchema, stopCauseSchema, taskOriginSchema } from "./causes.ts";
+import { restartLoopSchema, stopCauseSchema, taskOriginSchema } from "./causes.ts";
 import type { RestartLoop, StopCause, TaskOrigin } from "./causes.ts";
 import { count, longText, objectId, shortText } from "./fields.ts";
 import { type GenericResource, genericResources } from "./generic-resource.ts";
@@ -323,10 +323,10 @@ export const taskSchema: Schema<Task> = record<Task>({
   mustMove: optional(flag),
   jobIteration: optional(count),
   genericResources: optional(genericResources),
-  stopCause: cause(stopCauseSchema),
+  stopCause: optional(stopCauseSchema),
   mayStay: optional(flag),
   pins: optional(list(record({ name: shortText, sinceMs: number() }), LIST_ITEMS_MAX)),
-  movedFrom: cause(taskOriginSchema),
+  movedFrom: optional(taskOriginSchema),
   restartLoop: restartLoopSchema,
   keptUntilMs: optional(number()),
   requiredVolumes: optional(list(shortText, LIST_ITEMS_MAX)),
