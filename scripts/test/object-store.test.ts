@@ -7,6 +7,7 @@ test("the store for own objects loads nothing of the swarm", async () => {
     absWorkingDir: resolve(import.meta.dirname, "../../packages/swarm-state/src"),
     entryPoints: ["object-store/index.ts"],
     bundle: true,
+    external: ["crc-32"],
     metafile: true,
     write: false,
   });
