@@ -32,8 +32,8 @@ it("a client command loads no code of a node", () => {
     "@waggle/client",
     "@waggle/client/internal",
     "@waggle/client/internal/images",
-    "@waggle/node/internal/host",
     "@waggle/node/internal",
+    "@waggle/node/internal/host",
     "commander",
     "string-width",
   ]);

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 
 // With a time limit for streams that would keep the process for days if it were left.
 const script = `
-  import { createSwimSockets } from "@waggle/gossip-swim/node";
+  import { createSwimSockets } from "${import.meta.resolve("../../src/node/sockets.ts")}";
   const options = { host: "127.0.0.1", port: 0, streamTimeoutMs: 1e9, onPacket() {}, onConnection() {} };
   const a = await createSwimSockets(options);
   const b = await createSwimSockets(options);
