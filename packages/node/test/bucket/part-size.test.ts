@@ -31,6 +31,7 @@ async function backUp(
         Object.entries(volumes).map(([Name, [, Bytes]]) => ({
           Name,
           Node,
+          Group: Name,
           Services: [],
           Copies: [{ Node, Bytes }],
         })),

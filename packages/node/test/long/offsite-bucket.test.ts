@@ -40,6 +40,8 @@ function clientWith(names: readonly string[]): Client {
   }
   const volumes = names.map((Name) => ({
     Name,
+    Group: Name,
+    Copies: [],
     Services: [],
     Node: { ID: "n", State: Name === "down" ? "down" : "active" },
   }));
