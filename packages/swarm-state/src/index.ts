@@ -1,7 +1,12 @@
 export { isStoreError, StoreError } from "./core/errors.ts";
 export type { StoreErrorCode } from "./core/errors.ts";
 export type { StateHash } from "./core/state-hash.ts";
-export { defaultClusterSpec, defaultServiceSpec, defaultTaskSpec } from "./swarm/defaults.ts";
+export {
+  DEFAULT_UPDATE_CONFIG,
+  defaultClusterSpec,
+  defaultServiceSpec,
+  defaultTaskSpec,
+} from "./swarm/defaults.ts";
 export type { Alerts, OpenAlert } from "./swarm/objects/alerts.ts";
 export type { Artifact, BlobReference } from "./swarm/objects/artifact.ts";
 export type { AttachedContainer, Attachment } from "./swarm/objects/attachment.ts";
@@ -269,6 +274,7 @@ export type {
 export type { RouteLock, Site, SiteRoute } from "./swarm/session/site.ts";
 export type { Trust } from "./swarm/session/trust.ts";
 export { createSwarmStore } from "./swarm/store/create-store.ts";
+export { volumeNamed } from "./swarm/store/lookups.ts";
 export { createLocalProposer } from "./swarm/store/local-proposer.ts";
 export type { LocalProposer, LocalProposerOptions } from "./swarm/store/local-proposer.ts";
 export type { SwarmStoreOptions } from "./swarm/store/options.ts";

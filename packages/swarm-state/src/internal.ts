@@ -199,7 +199,6 @@ export {
   issuersOf,
   swarmStateVersion,
   userWithKey,
-  volumeNamed,
 } from "./swarm/store/lookups.ts";
 export {
   findFullBlock,
@@ -232,7 +231,6 @@ export {
   DEFAULT_STOP_GRACE_PERIOD_MS,
   DEFAULT_STOP_SIGNAL,
   DEFAULT_TASK_HISTORY_LIMIT,
-  DEFAULT_UPDATE_CONFIG,
   NO_RESOURCES,
 } from "./swarm/defaults.ts";
 export { STANDBY_FAILOVER_LABEL, STANDBY_MAX_AGE_LABEL } from "./swarm/objects/failover.ts";

@@ -1,6 +1,10 @@
 import type { StoredServiceSpecJson } from "@waggle/client";
-import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state/internal";
-import type { RestartPolicy, ServiceSpec, UpdateConfig } from "@waggle/swarm-state";
+import {
+  DEFAULT_UPDATE_CONFIG,
+  type RestartPolicy,
+  type ServiceSpec,
+  type UpdateConfig,
+} from "@waggle/swarm-state";
 import type { ServiceMode } from "@waggle/swarm-state";
 import { EngineApiError } from "../errors.ts";
 import { type Codec, convert } from "../json/codec.ts";

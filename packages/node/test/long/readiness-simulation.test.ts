@@ -1,6 +1,5 @@
 // Readiness by gossip. Host 1 is the only manager, and the service has one task on each other host.
-import { defaultTaskSpec, type RestartPolicy } from "@waggle/swarm-state";
-import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state/internal";
+import { DEFAULT_UPDATE_CONFIG, defaultTaskSpec, type RestartPolicy } from "@waggle/swarm-state";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { NoticePublisher } from "../../src/task-networks/readiness/notice-publisher.ts";
 import { replicas, type Scenario, startScenario } from "../simulation/scenario.ts";

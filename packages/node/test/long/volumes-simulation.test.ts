@@ -1,5 +1,5 @@
 // Moves of volumes through archives, with a crash at each step.
-import { volumeNamed } from "@waggle/swarm-state/internal";
+import { volumeNamed } from "@waggle/swarm-state";
 import { expect, test, vi } from "vitest";
 import { type Scenario, startScenario } from "../simulation/scenario.ts";
 

@@ -1,7 +1,13 @@
 import type { DeployRequest, HistoryEntry, StackSpec } from "@waggle/swarm-manager";
 import type { VolumeRestoreRequest } from "@waggle/swarm-manager";
-import { STANDBY_EVERY_LABEL, STANDBY_KEEP_LABEL, volumeNamed } from "@waggle/swarm-state/internal";
-import type { Deployment, Task, View, Volume } from "@waggle/swarm-state";
+import { STANDBY_EVERY_LABEL, STANDBY_KEEP_LABEL } from "@waggle/swarm-state/internal";
+import {
+  type Deployment,
+  type Task,
+  type View,
+  type Volume,
+  volumeNamed,
+} from "@waggle/swarm-state";
 import type { ProgramEvent, SimulatedHost } from "../../src/testing/index.ts";
 import { type Scenario, startScenario } from "./scenario.ts";
 import { networkSpec } from "./service-specs.ts";

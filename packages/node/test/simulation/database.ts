@@ -1,5 +1,5 @@
-import { defaultServiceSpec, defaultTaskSpec } from "@waggle/swarm-state";
-import { STANDBY_EVERY_LABEL, volumeNamed } from "@waggle/swarm-state/internal";
+import { defaultServiceSpec, defaultTaskSpec, volumeNamed } from "@waggle/swarm-state";
+import { STANDBY_EVERY_LABEL } from "@waggle/swarm-state/internal";
 import type { ServiceSpec, Volume } from "@waggle/swarm-state";
 import { expect } from "vitest";
 import { EPOCH_MS } from "../../src/testing/host.ts";

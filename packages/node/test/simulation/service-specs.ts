@@ -1,5 +1,6 @@
 import type { Random } from "@waggle/simkit";
 import {
+  DEFAULT_UPDATE_CONFIG,
   defaultServiceSpec,
   defaultTaskSpec,
   type Network,
@@ -9,7 +10,7 @@ import {
   type ServiceSpec,
   type UpdateConfig,
 } from "@waggle/swarm-state";
-import { DEFAULT_UPDATE_CONFIG, SCHEDULE_LABEL } from "@waggle/swarm-state/internal";
+import { SCHEDULE_LABEL } from "@waggle/swarm-state/internal";
 
 const REPLICAS_MAX = 5;
 const MEMORY = 2 ** 20;

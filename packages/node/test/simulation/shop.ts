@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import type { StackSpec } from "@waggle/swarm-manager";
 import {
   type ContainerSpec,
+  DEFAULT_UPDATE_CONFIG,
   defaultServiceSpec,
   defaultTaskSpec,
   type Mount,
@@ -9,7 +10,6 @@ import {
 } from "@waggle/swarm-state";
 import {
   COMPOSE_LABEL,
-  DEFAULT_UPDATE_CONFIG,
   PIN_VOLUMES_LABEL,
   SCHEDULE_LABEL,
   STANDBY_EVERY_LABEL,

@@ -1,5 +1,5 @@
-import type { Service, Volume } from "@waggle/swarm-state";
-import { localSourcesOf, localVolumesOf, volumeNamed } from "@waggle/swarm-state/internal";
+import { type Service, type Volume, volumeNamed } from "@waggle/swarm-state";
+import { localSourcesOf, localVolumesOf } from "@waggle/swarm-state/internal";
 import { NAMED_VOLUMES_MAX } from "../rules/limits.ts";
 import { copyStatusOf, standbySettingsOf, type StandbyStatus } from "../rules/standby.ts";
 import { copyText, isNodeLost } from "../rules/volume-advice.ts";

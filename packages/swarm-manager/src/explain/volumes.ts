@@ -1,10 +1,12 @@
-import type { Node, Task, View, Volume, VolumeMove } from "@waggle/swarm-state";
 import {
-  localVolumesOf,
-  pathOfPin,
-  PIN_VOLUMES_LABEL,
+  type Node,
+  type Task,
+  type View,
+  type Volume,
+  type VolumeMove,
   volumeNamed,
-} from "@waggle/swarm-state/internal";
+} from "@waggle/swarm-state";
+import { localVolumesOf, pathOfPin, PIN_VOLUMES_LABEL } from "@waggle/swarm-state/internal";
 import { byAge } from "../planner/replicas.ts";
 import { isLive, wasAssigned } from "../planner/task-predicates.ts";
 import { conflictingCopies } from "../planner/volumes/copies.ts";

@@ -1,5 +1,5 @@
-import type { SwarmStore, View } from "@waggle/swarm-state";
-import { blockOf, pathOfPin, volumeNamed, withBlock } from "@waggle/swarm-state/internal";
+import { type SwarmStore, type View, volumeNamed } from "@waggle/swarm-state";
+import { blockOf, pathOfPin, withBlock } from "@waggle/swarm-state/internal";
 import { nodesThatKeepVolumes } from "../features/volumes/copy-scan.ts";
 import { writeVolume } from "../features/volumes/writes.ts";
 import { writeWithSplitting } from "../internal/write-with-splitting.ts";

@@ -1,7 +1,13 @@
 // Finds the copy stores that contain a volume: those in its standby, and those that only their
 // nodes know of.
-import type { View, Volume, VolumeStandby, VolumeStore } from "@waggle/swarm-state";
-import { storedKey, volumeNamed } from "@waggle/swarm-state/internal";
+import {
+  type View,
+  type Volume,
+  volumeNamed,
+  type VolumeStandby,
+  type VolumeStore,
+} from "@waggle/swarm-state";
+import { storedKey } from "@waggle/swarm-state/internal";
 
 /**
  * The copy stores of the volume's standby: the current one first, then earlier ones that are still

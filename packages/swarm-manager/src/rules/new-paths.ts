@@ -1,5 +1,5 @@
-import type { Mount, Task, View } from "@waggle/swarm-state";
-import { dataPathOf, hostPathsOf, STACK_LABEL, volumeNamed } from "@waggle/swarm-state/internal";
+import { type Mount, type Task, type View, volumeNamed } from "@waggle/swarm-state";
+import { dataPathOf, hostPathsOf, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { findStack } from "./stack-members.ts";
 
 /**

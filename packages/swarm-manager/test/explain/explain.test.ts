@@ -1,14 +1,11 @@
+import { DEFAULT_RESTART_POLICY, NO_RESOURCES } from "@waggle/swarm-state/internal";
 import {
-  DEFAULT_RESTART_POLICY,
   DEFAULT_UPDATE_CONFIG,
-  NO_RESOURCES,
-} from "@waggle/swarm-state/internal";
-import type {
-  Placement,
-  RestartPolicy,
-  ServiceSpec,
-  Task,
-  UpdateConfig,
+  type Placement,
+  type RestartPolicy,
+  type ServiceSpec,
+  type Task,
+  type UpdateConfig,
 } from "@waggle/swarm-state";
 import { describe, expect, it } from "vitest";
 import { refused } from "../support/control.ts";

@@ -1,5 +1,5 @@
-import { DEFAULT_UPDATE_CONFIG, NO_RESOURCES } from "@waggle/swarm-state/internal";
-import type { ServiceSpec } from "@waggle/swarm-state";
+import { NO_RESOURCES } from "@waggle/swarm-state/internal";
+import { DEFAULT_UPDATE_CONFIG, type ServiceSpec } from "@waggle/swarm-state";
 import { describe, expect, it } from "vitest";
 import type { ChangePreview, PreviewedTasks, ProposedChange } from "../../src/index.ts";
 import { previewChange } from "../../src/explain/preview-change.ts";

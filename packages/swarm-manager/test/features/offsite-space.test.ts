@@ -1,6 +1,6 @@
-import { defaultTaskSpec } from "@waggle/swarm-state";
+import { defaultTaskSpec, volumeNamed } from "@waggle/swarm-state";
 import type { Mount, Node, NodeDataAccess, Offsite, VolumeAccess } from "@waggle/swarm-state";
-import { OFFSITE_ID, volumeNamed, VOLUMES_FEATURE } from "@waggle/swarm-state/internal";
+import { OFFSITE_ID, VOLUMES_FEATURE } from "@waggle/swarm-state/internal";
 import { expect, test, vi } from "vitest";
 import { createSpaceWatch } from "../../src/features/offsite/space-watch.ts";
 import { createControlApi, type OffsitePort } from "../../src/index.ts";

@@ -1,11 +1,16 @@
 // The variants of the status. A simulation in `@waggle/node` checks its predictions.
-import { type Caller, defaultTaskSpec, type Offsite, type Volume } from "@waggle/swarm-state";
+import {
+  type Caller,
+  defaultTaskSpec,
+  type Offsite,
+  type Volume,
+  volumeNamed,
+} from "@waggle/swarm-state";
 import {
   clusterOf,
   OFFSITE_ID,
   SERVE_ROUTES_LABEL,
   STACK_LABEL,
-  volumeNamed,
 } from "@waggle/swarm-state/internal";
 import { describe, expect, test } from "vitest";
 import { createControlApi, type ManagerView, type SwarmStatus } from "../../src/index.ts";

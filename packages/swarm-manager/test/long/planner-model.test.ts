@@ -1,6 +1,10 @@
-import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state/internal";
 import * as fc from "fast-check";
-import type { Node, Service, UpdateConfig } from "@waggle/swarm-state";
+import {
+  DEFAULT_UPDATE_CONFIG,
+  type Node,
+  type Service,
+  type UpdateConfig,
+} from "@waggle/swarm-state";
 import { describe, expect, it } from "vitest";
 import { meetsConstraints } from "../../src/planner/placement.ts";
 import { FakeState, makeCluster, makeNode, makeService, taskSpec } from "../planner/fixtures.ts";

@@ -1,5 +1,10 @@
-import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state/internal";
-import type { Node, Placement, Service, ServiceSpec } from "@waggle/swarm-state";
+import {
+  DEFAULT_UPDATE_CONFIG,
+  type Node,
+  type Placement,
+  type Service,
+  type ServiceSpec,
+} from "@waggle/swarm-state";
 import { describe, expect, it } from "vitest";
 import { DOWN_MESSAGES } from "../../src/planner/causes.ts";
 import { createOrchestrator } from "../../src/planner/orchestrator/orchestrator.ts";

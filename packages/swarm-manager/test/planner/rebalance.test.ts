@@ -1,5 +1,4 @@
-import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state/internal";
-import type { Node, Service } from "@waggle/swarm-state";
+import { DEFAULT_UPDATE_CONFIG, type Node, type Service } from "@waggle/swarm-state";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { planMoves } from "../../src/planner/rebalance.ts";

@@ -6,8 +6,15 @@ import {
   offsiteOf,
   offsiteProblem,
 } from "@waggle/swarm-manager/internal";
-import type { Caller, Node, SwarmStore, View, Volume } from "@waggle/swarm-state";
-import { ALERTS_ID, clusterOf, pathOfPin, volumeNamed } from "@waggle/swarm-state/internal";
+import {
+  type Caller,
+  type Node,
+  type SwarmStore,
+  type View,
+  type Volume,
+  volumeNamed,
+} from "@waggle/swarm-state";
+import { ALERTS_ID, clusterOf, pathOfPin } from "@waggle/swarm-state/internal";
 import { inBatches } from "./in-batches.ts";
 import { RISK_ROWS_MAX } from "./limits.ts";
 import type { DataRow, Risks } from "./protocol.ts";

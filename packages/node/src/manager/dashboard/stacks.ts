@@ -2,8 +2,8 @@
 // needs no quorum.
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { createStandbyReader, revisionChanges } from "@waggle/swarm-manager/internal";
-import type { Service, SwarmStore, View } from "@waggle/swarm-state";
-import { localVolumesOf, STACK_LABEL, volumeNamed } from "@waggle/swarm-state/internal";
+import { type Service, type SwarmStore, type View, volumeNamed } from "@waggle/swarm-state";
+import { localVolumesOf, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { inBatches } from "./in-batches.ts";
 import type { RevisionDetails, Storage, UsedObject } from "./protocol.ts";
 import { revisionRow } from "./rows.ts";

@@ -1,6 +1,5 @@
 import type { DeployRequest, Finding } from "@waggle/swarm-manager";
-import type { NodeSpec, Volume } from "@waggle/swarm-state";
-import { volumeNamed } from "@waggle/swarm-state/internal";
+import { type NodeSpec, type Volume, volumeNamed } from "@waggle/swarm-state";
 import { createSimulatedSwarm } from "../../../src/testing/index.ts";
 import type {
   SimulatedHost,

@@ -1,9 +1,11 @@
+import { STANDBY_EVERY_LABEL, STANDBY_FAILOVER_LABEL } from "@waggle/swarm-state/internal";
 import {
-  STANDBY_EVERY_LABEL,
-  STANDBY_FAILOVER_LABEL,
+  type Labels,
+  type ServiceSpec,
+  type Task,
+  type Volume,
   volumeNamed,
-} from "@waggle/swarm-state/internal";
-import type { Labels, ServiceSpec, Task, Volume } from "@waggle/swarm-state";
+} from "@waggle/swarm-state";
 import { createSimulatedSwarm } from "../../../src/testing/index.ts";
 import type {
   SimulatedHost,

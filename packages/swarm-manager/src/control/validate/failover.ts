@@ -1,5 +1,5 @@
-import type { Node, ServiceSpec, View } from "@waggle/swarm-state";
-import { volumeNamed, whyNoFence } from "@waggle/swarm-state/internal";
+import { type Node, type ServiceSpec, type View, volumeNamed } from "@waggle/swarm-state";
+import { whyNoFence } from "@waggle/swarm-state/internal";
 import { invalid, precondition } from "../../errors.ts";
 import { clusterOfService } from "../../planner/clusters/lookup.ts";
 import { meetsConstraints } from "../../planner/placement.ts";

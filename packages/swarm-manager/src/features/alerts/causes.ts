@@ -1,12 +1,7 @@
 // Tells the causes of problems with the same key apart, so that a new cause does not hide behind an
 // open alert.
-import type { Node, Service, View, Volume } from "@waggle/swarm-state";
-import {
-  conditionsOf,
-  startsUnhealthy,
-  taskReasonOf,
-  volumeNamed,
-} from "@waggle/swarm-state/internal";
+import { type Node, type Service, type View, type Volume, volumeNamed } from "@waggle/swarm-state";
+import { conditionsOf, startsUnhealthy, taskReasonOf } from "@waggle/swarm-state/internal";
 import type { BlockedPath } from "../../explain/blocked-paths.ts";
 import type { Finding } from "../../explain/explanation.ts";
 import { endedByItself } from "../../planner/restart-policy.ts";

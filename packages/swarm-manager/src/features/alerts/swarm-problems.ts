@@ -1,6 +1,5 @@
 // The problems that belong to no single object.
-import type { View, Volume } from "@waggle/swarm-state";
-import { volumeNamed } from "@waggle/swarm-state/internal";
+import { type View, type Volume, volumeNamed } from "@waggle/swarm-state";
 import type { ManagerView } from "../../control/api.ts";
 import { backupFindings } from "../../explain/backups.ts";
 import { blockedPathFindings, blockedPathsOf } from "../../explain/blocked-paths.ts";

@@ -1,6 +1,6 @@
-import { hasEnded } from "@waggle/swarm-state";
+import { DEFAULT_UPDATE_CONFIG, hasEnded } from "@waggle/swarm-state";
 import type { Service, ServiceProgress, Task, TaskSpec, View } from "@waggle/swarm-state";
-import { DEFAULT_UPDATE_CONFIG, startsUnhealthy } from "@waggle/swarm-state/internal";
+import { startsUnhealthy } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../../planner/placement.ts";
 import { phaseOf } from "../../planner/updater/update-progress.ts";
 import { formerConsumersOf } from "../../planner/volumes/filters.ts";

@@ -1,15 +1,15 @@
-import type {
-  HealthCheck,
-  Mount,
-  PortConfig,
-  Route,
-  ServiceMode,
-  StackService,
-  View,
+import {
+  DEFAULT_UPDATE_CONFIG,
+  type HealthCheck,
+  type Mount,
+  type PortConfig,
+  type Route,
+  type ServiceMode,
+  type StackService,
+  type View,
 } from "@waggle/swarm-state";
 import {
   CREATE_SUBPATH_LABEL,
-  DEFAULT_UPDATE_CONFIG,
   EXTERNAL_VOLUME_LABEL,
   followsCompose,
   IMAGE_LABEL,

@@ -1,12 +1,11 @@
 // The data that each machine has, and what would be left of it.
-import type { Service, View, Volume } from "@waggle/swarm-state";
+import { type Service, type View, type Volume, volumeNamed } from "@waggle/swarm-state";
 import {
   clusterOf,
   localSourcesOf,
   localVolumesOf,
   pathOfPin,
   STACK_LABEL,
-  volumeNamed,
 } from "@waggle/swarm-state/internal";
 import { clusterOfService } from "../../planner/clusters/lookup.ts";
 import { failoverStatusOf } from "../../planner/failover/status.ts";

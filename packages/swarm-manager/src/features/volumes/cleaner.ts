@@ -1,16 +1,16 @@
-import type {
-  SwarmStore,
-  Transaction,
-  View,
-  Volume,
-  VolumeAccess,
-  VolumeLeftover,
+import {
+  type SwarmStore,
+  type Transaction,
+  type View,
+  type Volume,
+  type VolumeAccess,
+  type VolumeLeftover,
+  volumeNamed,
 } from "@waggle/swarm-state";
 import {
   blockOf,
   chooseCopyMethod,
   stagingVolumeName,
-  volumeNamed,
   withBlock,
   withDeadline,
 } from "@waggle/swarm-state/internal";

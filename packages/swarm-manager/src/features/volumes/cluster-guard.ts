@@ -1,7 +1,7 @@
 // Prevents restoring only some members of a cluster. Members remember what each has acknowledged,
 // so one that has forgotten it may crash, or lose acknowledged writes.
-import type { View, Volume } from "@waggle/swarm-state";
-import { blockOf, operationOf, volumeNamed } from "@waggle/swarm-state/internal";
+import { type View, type Volume, volumeNamed } from "@waggle/swarm-state";
+import { blockOf, operationOf } from "@waggle/swarm-state/internal";
 import { precondition } from "../../errors.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { otherMembersOf } from "../../planner/clusters/data.ts";

@@ -1,5 +1,12 @@
-import type { Change, CopyInventory, Node, Transaction, Volume } from "@waggle/swarm-state";
-import { blockOf, volumeNamed, withBlock } from "@waggle/swarm-state/internal";
+import {
+  type Change,
+  type CopyInventory,
+  type Node,
+  type Transaction,
+  type Volume,
+  volumeNamed,
+} from "@waggle/swarm-state";
+import { blockOf, withBlock } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
 import { isPinUnconfirmed } from "../../rules/newer-copies.ts";

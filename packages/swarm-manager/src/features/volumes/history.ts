@@ -1,5 +1,11 @@
-import type { Node, StoreHistory, View, VolumeStore } from "@waggle/swarm-state";
-import { messageOf, volumeNamed, withDeadline } from "@waggle/swarm-state/internal";
+import {
+  type Node,
+  type StoreHistory,
+  type View,
+  volumeNamed,
+  type VolumeStore,
+} from "@waggle/swarm-state";
+import { messageOf, withDeadline } from "@waggle/swarm-state/internal";
 import type { ControlContext } from "../../control/method.ts";
 import { consistencyGroupOf } from "../../planner/volumes/consumers.ts";
 import { offersVolumes } from "../../rules/offers-volumes.ts";

@@ -1,5 +1,5 @@
-import type { Transaction, View, Volume } from "@waggle/swarm-state";
-import { isVolumeName, pathOfPin, volumeNamed } from "@waggle/swarm-state/internal";
+import { type Transaction, type View, type Volume, volumeNamed } from "@waggle/swarm-state";
+import { isVolumeName, pathOfPin } from "@waggle/swarm-state/internal";
 import { flag, list, optional, record, volumeSchema } from "@waggle/swarm-state/schema";
 import { precondition } from "../../errors.ts";
 import { otherMembersOf } from "../../planner/clusters/data.ts";

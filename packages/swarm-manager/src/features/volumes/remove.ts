@@ -1,12 +1,6 @@
-import { hasEnded, TaskAccessError } from "@waggle/swarm-state";
+import { hasEnded, TaskAccessError, volumeNamed } from "@waggle/swarm-state";
 import type { Node, Transaction, View } from "@waggle/swarm-state";
-import {
-  pathOfPin,
-  storeIdOf,
-  storeVolumeName,
-  volumeNamed,
-  withDeadline,
-} from "@waggle/swarm-state/internal";
+import { pathOfPin, storeIdOf, storeVolumeName, withDeadline } from "@waggle/swarm-state/internal";
 import type { ControlContext } from "../../control/method.ts";
 import { ControlError, precondition } from "../../errors.ts";
 import { wasAssigned } from "../../planner/task-predicates.ts";

@@ -1,11 +1,11 @@
-import type { Node, View, Volume, VolumeRestore } from "@waggle/swarm-state";
 import {
-  blockOf,
-  operationOf,
-  PIN_VOLUMES_LABEL,
-  STACK_LABEL,
+  type Node,
+  type View,
+  type Volume,
   volumeNamed,
-} from "@waggle/swarm-state/internal";
+  type VolumeRestore,
+} from "@waggle/swarm-state";
+import { blockOf, operationOf, PIN_VOLUMES_LABEL, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { ControlError, precondition } from "../../errors.ts";
 import { whyNoRoom } from "../../planner/failover/room.ts";
 import { hasPlatform, meetsConstraints } from "../../planner/placement.ts";

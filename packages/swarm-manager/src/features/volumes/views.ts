@@ -1,4 +1,4 @@
-import { hasEnded } from "@waggle/swarm-state";
+import { hasEnded, volumeNamed } from "@waggle/swarm-state";
 import type { Labels, Node, Service, Task, View, Volume } from "@waggle/swarm-state";
 import {
   mountedKey,
@@ -6,7 +6,6 @@ import {
   replicaKey,
   STACK_LABEL,
   taskReasonOf,
-  volumeNamed,
 } from "@waggle/swarm-state/internal";
 import { createStandbyReader } from "../../planner/failover/status.ts";
 import { byAge, type ReplicaName } from "../../planner/replicas.ts";

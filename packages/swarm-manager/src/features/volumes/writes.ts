@@ -1,9 +1,14 @@
-import type { AutomaticFailover, Task, Transaction, Volume } from "@waggle/swarm-state";
+import {
+  type AutomaticFailover,
+  type Task,
+  type Transaction,
+  type Volume,
+  volumeNamed,
+} from "@waggle/swarm-state";
 import {
   createMove,
   type MoveStart,
   operationOf,
-  volumeNamed,
   type VolumeOperation,
   withBlock,
 } from "@waggle/swarm-state/internal";

@@ -1,6 +1,11 @@
-import type { Annotations, Service, ServiceSpec } from "@waggle/swarm-state";
+import {
+  type Annotations,
+  DEFAULT_UPDATE_CONFIG,
+  type Service,
+  type ServiceSpec,
+} from "@waggle/swarm-state";
 import type { Stack, Task, View } from "@waggle/swarm-state";
-import { DEFAULT_UPDATE_CONFIG, executorFor, isPaused } from "@waggle/swarm-state/internal";
+import { executorFor, isPaused } from "@waggle/swarm-state/internal";
 import { groupReplicas, isPresent } from "../replicas.ts";
 import { mayStillRun } from "../task-predicates.ts";
 import { clusterOfService, stackOf } from "./lookup.ts";

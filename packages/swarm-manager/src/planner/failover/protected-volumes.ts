@@ -1,5 +1,5 @@
-import type { Service, View, Volume } from "@waggle/swarm-state";
-import { STACK_LABEL, volumeNamed } from "@waggle/swarm-state/internal";
+import { type Service, type View, type Volume, volumeNamed } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import { asksForFailover } from "../../rules/failover.ts";
 import { deployedServices } from "../../rules/stack-members.ts";
 import { volumesOf } from "../volumes/consumers.ts";

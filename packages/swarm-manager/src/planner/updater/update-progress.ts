@@ -1,5 +1,12 @@
-import type { Service, Task, UpdateConfig, UpdateStatus, View } from "@waggle/swarm-state";
-import { DEFAULT_UPDATE_CONFIG, taskStateRank, wasInterrupted } from "@waggle/swarm-state/internal";
+import {
+  DEFAULT_UPDATE_CONFIG,
+  type Service,
+  type Task,
+  type UpdateConfig,
+  type UpdateStatus,
+  type View,
+} from "@waggle/swarm-state";
+import { taskStateRank, wasInterrupted } from "@waggle/swarm-state/internal";
 import { modeOf } from "../modes/mode-of.ts";
 import type { Replica } from "../replicas.ts";
 import { endedByItself, hasDoneSetUp, isAtFault } from "../restart-policy.ts";

@@ -1,5 +1,11 @@
-import { volumeNamed, type VolumeUser } from "@waggle/swarm-state/internal";
-import type { Service, ServiceSpec, View, Volume } from "@waggle/swarm-state";
+import type { VolumeUser } from "@waggle/swarm-state/internal";
+import {
+  type Service,
+  type ServiceSpec,
+  type View,
+  type Volume,
+  volumeNamed,
+} from "@waggle/swarm-state";
 import { isLive } from "../task-predicates.ts";
 import { keptVolumesFor } from "./own-data.ts";
 import { isPlacedByPins, pinnedVolumesOf, consumersOf } from "./pins.ts";

@@ -1,11 +1,10 @@
-import type { Service, Task, View, Volume } from "@waggle/swarm-state";
+import { type Service, type Task, type View, type Volume, volumeNamed } from "@waggle/swarm-state";
 import {
   blockOf,
   externalSourcesOf,
   hostPathsOf,
   pathOfPin,
   STACK_LABEL,
-  volumeNamed,
   type VolumeUser,
 } from "@waggle/swarm-state/internal";
 import type { NodeFilter } from "../node-usage.ts";

@@ -1,4 +1,11 @@
-import type { KeptVolume, Node, Service, Task, View } from "@waggle/swarm-state";
+import {
+  type KeptVolume,
+  type Node,
+  type Service,
+  type Task,
+  type View,
+  volumeNamed,
+} from "@waggle/swarm-state";
 import {
   externalSourcesOf,
   hostPathsOf,
@@ -6,7 +13,6 @@ import {
   localSourcesOf,
   pinNamesOf,
   volumeId,
-  volumeNamed,
 } from "@waggle/swarm-state/internal";
 import type { PlanBuilder } from "../plan-builder.ts";
 import type { ChangedIds } from "../planner.ts";

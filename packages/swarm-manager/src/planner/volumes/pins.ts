@@ -1,4 +1,4 @@
-import { hasEnded } from "@waggle/swarm-state";
+import { hasEnded, volumeNamed } from "@waggle/swarm-state";
 import type { Service, Task, View, Volume } from "@waggle/swarm-state";
 import {
   blockOf,
@@ -12,7 +12,6 @@ import {
   STACK_LABEL,
   STANDBY_EVERY_LABEL,
   volumeId,
-  volumeNamed,
   type VolumeUser,
 } from "@waggle/swarm-state/internal";
 import { isLive, wasAssigned } from "../task-predicates.ts";

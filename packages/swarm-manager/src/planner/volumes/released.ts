@@ -1,5 +1,5 @@
-import type { Node, View } from "@waggle/swarm-state";
-import { volumeNamed, type VolumeUser } from "@waggle/swarm-state/internal";
+import { type Node, type View, volumeNamed } from "@waggle/swarm-state";
+import type { VolumeUser } from "@waggle/swarm-state/internal";
 import type { NodeFilter } from "../node-usage.ts";
 import { meetsConstraints } from "../placement.ts";
 import { isAvailable } from "../task-predicates.ts";

@@ -1,5 +1,4 @@
-import type { Mount, ServiceSpec } from "@waggle/swarm-state";
-import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state/internal";
+import { DEFAULT_UPDATE_CONFIG, type Mount, type ServiceSpec } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { openControl, refused } from "../../support/control.ts";
 import { serviceSpec } from "../../support/samples.ts";

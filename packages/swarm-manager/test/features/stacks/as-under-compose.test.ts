@@ -1,5 +1,4 @@
-import type { Task, TaskStatus } from "@waggle/swarm-state";
-import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state/internal";
+import { DEFAULT_UPDATE_CONFIG, type Task, type TaskStatus } from "@waggle/swarm-state";
 import { describe, expect, test } from "vitest";
 import { after, ROLLED_BACK, service, stack, StagedStack } from "./staged-stack.ts";
 

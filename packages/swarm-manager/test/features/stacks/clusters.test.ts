@@ -1,4 +1,5 @@
-import { DEFAULT_UPDATE_CONFIG, volumeNamed, withBlock } from "@waggle/swarm-state/internal";
+import { DEFAULT_UPDATE_CONFIG, volumeNamed } from "@waggle/swarm-state";
+import { withBlock } from "@waggle/swarm-state/internal";
 import { describe, expect, test } from "vitest";
 import { siblingFieldsOf } from "../../../src/dispatcher/networks/siblings.ts";
 import { app, named, on, StagedData } from "./staged-data.ts";

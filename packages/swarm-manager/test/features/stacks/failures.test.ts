@@ -1,4 +1,4 @@
-import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state/internal";
+import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
 import { describe, expect, test } from "vitest";
 import { app, on, StagedData } from "./staged-data.ts";
 import { DEPLOYMENTS_KEPT, FAILED_TASK_KEPT_MS } from "../../../src/features/stacks/limits.ts";

@@ -1,5 +1,5 @@
-import type { Task } from "@waggle/swarm-state";
-import { artifactIdOf, DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state/internal";
+import { DEFAULT_UPDATE_CONFIG, type Task } from "@waggle/swarm-state";
+import { artifactIdOf } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { STOP_WAIT_MS_MAX } from "../../../src/planner/limits.ts";
 import { description } from "../../support/samples.ts";

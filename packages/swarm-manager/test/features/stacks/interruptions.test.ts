@@ -1,5 +1,4 @@
-import type { TaskStatus } from "@waggle/swarm-state";
-import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state/internal";
+import { DEFAULT_UPDATE_CONFIG, type TaskStatus } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { after, job, restart, service, stack, StagedStack } from "./staged-stack.ts";
 

@@ -1,4 +1,4 @@
-import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state/internal";
+import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { app, bound, named, StagedData } from "./staged-data.ts";
 import { replicas, stack } from "./staged-stack.ts";

@@ -1,4 +1,5 @@
-import { DEFAULT_UPDATE_CONFIG, STACK_LABEL } from "@waggle/swarm-state/internal";
+import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
+import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import { beforeEach, describe, expect, test } from "vitest";
 import { idOf } from "../../support/samples.ts";
 import { app, bound, named, on, StagedData } from "./staged-data.ts";

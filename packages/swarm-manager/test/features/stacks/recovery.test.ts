@@ -1,10 +1,11 @@
+import { STANDBY_EVERY_LABEL, STANDBY_FAILOVER_LABEL } from "@waggle/swarm-state/internal";
 import {
   DEFAULT_UPDATE_CONFIG,
-  STANDBY_EVERY_LABEL,
-  STANDBY_FAILOVER_LABEL,
+  type Task,
+  type TaskStatus,
   volumeNamed,
-} from "@waggle/swarm-state/internal";
-import type { Task, TaskStatus, VolumeOutage } from "@waggle/swarm-state";
+  type VolumeOutage,
+} from "@waggle/swarm-state";
 import { expect, test, vi } from "vitest";
 import { createRecoveryReconciler } from "../../../src/features/stacks/recovery/reconciler.ts";
 import type { StackSpec } from "../../../src/index.ts";

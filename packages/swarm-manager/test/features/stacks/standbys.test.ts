@@ -1,5 +1,5 @@
-import type { VolumeStandby } from "@waggle/swarm-state";
-import { STANDBY_EVERY_LABEL, volumeNamed } from "@waggle/swarm-state/internal";
+import { volumeNamed, type VolumeStandby } from "@waggle/swarm-state";
+import { STANDBY_EVERY_LABEL } from "@waggle/swarm-state/internal";
 import { beforeEach, expect, test } from "vitest";
 import type { StagedSwarm } from "../../explain/staged-swarm.ts";
 import { idOf } from "../../support/samples.ts";

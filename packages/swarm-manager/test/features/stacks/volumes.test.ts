@@ -1,10 +1,5 @@
-import { defaultTaskSpec } from "@waggle/swarm-state";
-import {
-  DEFAULT_UPDATE_CONFIG,
-  STACK_LABEL,
-  volumeNamed,
-  VOLUMES_FEATURE,
-} from "@waggle/swarm-state/internal";
+import { DEFAULT_UPDATE_CONFIG, defaultTaskSpec, volumeNamed } from "@waggle/swarm-state";
+import { STACK_LABEL, VOLUMES_FEATURE } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { idOf } from "../../support/samples.ts";
 import { after, service, stack, StagedStack } from "./staged-stack.ts";

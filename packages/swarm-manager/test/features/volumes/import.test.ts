@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
-import { defaultTaskSpec, TaskAccessError } from "@waggle/swarm-state";
-import { volumeNamed, VOLUMES_FEATURE } from "@waggle/swarm-state/internal";
+import { defaultTaskSpec, TaskAccessError, volumeNamed } from "@waggle/swarm-state";
+import { VOLUMES_FEATURE } from "@waggle/swarm-state/internal";
 import type { VolumeAccess, VolumeFiles } from "@waggle/swarm-state";
 import { expect, test, vi } from "vitest";
 import { createVolumeCleaner } from "../../../src/features/volumes/cleaner.ts";

@@ -1,5 +1,5 @@
-import { DEFAULT_RESTART_POLICY, DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state/internal";
-import type { ServiceSpec, TaskSpec } from "@waggle/swarm-state";
+import { DEFAULT_RESTART_POLICY } from "@waggle/swarm-state/internal";
+import { DEFAULT_UPDATE_CONFIG, type ServiceSpec, type TaskSpec } from "@waggle/swarm-state";
 import { describe, expect, it } from "vitest";
 import { createUpdater } from "../../../src/index.ts";
 import { writePlan } from "../../../src/loop/plan-writer.ts";

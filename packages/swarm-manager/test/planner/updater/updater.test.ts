@@ -1,5 +1,4 @@
-import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state/internal";
-import type { Service, UpdateConfig } from "@waggle/swarm-state";
+import { DEFAULT_UPDATE_CONFIG, type Service, type UpdateConfig } from "@waggle/swarm-state";
 import { describe, expect, it, vi } from "vitest";
 import { PlannerQueue } from "../../../src/loop/planner-queue.ts";
 import { UPDATE_TASKS_PER_PLAN_MAX } from "../../../src/planner/limits.ts";

@@ -1,5 +1,5 @@
-import type { RevisionSpec, View } from "@waggle/swarm-state";
-import { pinNamesOf, volumeNamed } from "@waggle/swarm-state/internal";
+import { type RevisionSpec, type View, volumeNamed } from "@waggle/swarm-state";
+import { pinNamesOf } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../../../planner/placement.ts";
 import { copiesOf, mayDiffer } from "../../../planner/volumes/copies.ts";
 import { ownVolumesOf } from "../../../planner/volumes/own-data.ts";

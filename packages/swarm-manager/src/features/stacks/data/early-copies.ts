@@ -1,5 +1,4 @@
-import type { Stack, Transaction } from "@waggle/swarm-state";
-import { volumeNamed } from "@waggle/swarm-state/internal";
+import { type Stack, type Transaction, volumeNamed } from "@waggle/swarm-state";
 import { volumesOf } from "../../../planner/volumes/consumers.ts";
 import { hasRunJobs } from "../../../rules/revision-runs.ts";
 import { deployedServices } from "../../../rules/stack-members.ts";

@@ -1,11 +1,5 @@
-import type { Node, RevisionSpec, View } from "@waggle/swarm-state";
-import {
-  type HostPath,
-  pathOfPin,
-  pathsOverlap,
-  STACK_LABEL,
-  volumeNamed,
-} from "@waggle/swarm-state/internal";
+import { type Node, type RevisionSpec, type View, volumeNamed } from "@waggle/swarm-state";
+import { type HostPath, pathOfPin, pathsOverlap, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { precondition } from "../../../errors.ts";
 import { meetsConstraints } from "../../../planner/placement.ts";
 import { copiesOf, mayDiffer, whyUnknown } from "../../../planner/volumes/copies.ts";

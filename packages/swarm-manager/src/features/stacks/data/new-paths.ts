@@ -1,7 +1,7 @@
 // Finds the host paths that nodes may create. Compose creates the missing source of a bind mount.
 // In a swarm, an empty folder must not hide the files of another node.
-import type { RevisionSpec, ServiceSpec, View } from "@waggle/swarm-state";
-import { followsCompose, volumeNamed } from "@waggle/swarm-state/internal";
+import { type RevisionSpec, type ServiceSpec, type View, volumeNamed } from "@waggle/swarm-state";
+import { followsCompose } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../../../planner/placement.ts";
 import { whyUnknown } from "../../../planner/volumes/copies.ts";
 import { creatablePathOf } from "../../../rules/new-paths.ts";

@@ -1,5 +1,5 @@
-import type { RevisionSpec, Transaction, Volume } from "@waggle/swarm-state";
-import { STACK_LABEL, volumeId, volumeNamed } from "@waggle/swarm-state/internal";
+import { type RevisionSpec, type Transaction, type Volume, volumeNamed } from "@waggle/swarm-state";
+import { STACK_LABEL, volumeId } from "@waggle/swarm-state/internal";
 import { ownershipOf } from "../../../planner/volumes/ownership.ts";
 import { type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
 import { type DataLocation, dataLocationsOf } from "./data-locations.ts";

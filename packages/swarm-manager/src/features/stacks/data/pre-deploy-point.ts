@@ -1,14 +1,14 @@
 // Before a deployment changes a service, the standbys of its volumes take a recovery point.
-import { volumeNamed } from "@waggle/swarm-state/internal";
-import type {
-  Deployment,
-  DeploymentFailure,
-  DeploymentPoint,
-  ServiceSpec,
-  Stack,
-  StackService,
-  View,
-  Volume,
+import {
+  type Deployment,
+  type DeploymentFailure,
+  type DeploymentPoint,
+  type ServiceSpec,
+  type Stack,
+  type StackService,
+  type View,
+  type Volume,
+  volumeNamed,
 } from "@waggle/swarm-state";
 import { runsImmediately } from "../../../control/methods/service.ts";
 import { volumesOf } from "../../../planner/volumes/consumers.ts";

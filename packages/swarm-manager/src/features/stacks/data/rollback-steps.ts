@@ -1,8 +1,14 @@
 // A rollback with data: the volumes are staged, the newer services stop, and the volumes are
 // swapped. Only then are the earlier services written. So neither revision ever runs on the data of
 // the other.
-import type { DeploymentData, Transaction, View, Volume } from "@waggle/swarm-state";
-import { operationOf, volumeNamed } from "@waggle/swarm-state/internal";
+import {
+  type DeploymentData,
+  type Transaction,
+  type View,
+  type Volume,
+  volumeNamed,
+} from "@waggle/swarm-state";
+import { operationOf } from "@waggle/swarm-state/internal";
 import { runsOf } from "../../../rules/revision-runs.ts";
 import { requireStack } from "../../../rules/stack-members.ts";
 import { beginRestore, restorationOf } from "../../volumes/restore/begin.ts";

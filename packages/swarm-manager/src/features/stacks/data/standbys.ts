@@ -1,5 +1,4 @@
-import type { RevisionSpec, View } from "@waggle/swarm-state";
-import { volumeNamed } from "@waggle/swarm-state/internal";
+import { type RevisionSpec, type View, volumeNamed } from "@waggle/swarm-state";
 import { meetsConstraints } from "../../../planner/placement.ts";
 import { STANDBY_UNWANTED_MS } from "../../../rules/limits.ts";
 import { standbySettingsOf } from "../../../rules/standby.ts";

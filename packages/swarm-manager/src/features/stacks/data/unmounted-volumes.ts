@@ -1,7 +1,6 @@
 // Warns about volumes that are no longer mounted. A renamed volume starts empty and its data seems
 // lost, so the plan names the old volume.
-import type { Mount, Service, View } from "@waggle/swarm-state";
-import { volumeNamed } from "@waggle/swarm-state/internal";
+import { type Mount, type Service, type View, volumeNamed } from "@waggle/swarm-state";
 import { copiesOf } from "../../../planner/volumes/copies.ts";
 import { deployedServices } from "../../../rules/stack-members.ts";
 import { nodeNames } from "../../../rules/format.ts";

@@ -1,5 +1,5 @@
-import type { Volume } from "@waggle/swarm-state";
-import { isStackPattern, mountedKey, operationOf, volumeNamed } from "@waggle/swarm-state/internal";
+import { type Volume, volumeNamed } from "@waggle/swarm-state";
+import { isStackPattern, mountedKey, operationOf } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import { copiesOf } from "../../../planner/volumes/copies.ts";
 import { VolumePins } from "../../../planner/volumes/pins.ts";

@@ -1,5 +1,10 @@
-import { volumeNamed } from "@waggle/swarm-state/internal";
-import type { Transaction, View, Volume, VolumeStore } from "@waggle/swarm-state";
+import {
+  type Transaction,
+  type View,
+  type Volume,
+  volumeNamed,
+  type VolumeStore,
+} from "@waggle/swarm-state";
 import { precondition } from "../../../errors.ts";
 import { isAvailable } from "../../../planner/task-predicates.ts";
 import { consistencyGroupOf } from "../../../planner/volumes/consumers.ts";

@@ -1,13 +1,13 @@
 // The leases in the state, and what they mean for each node.
-import { volumeNamed } from "@waggle/swarm-state/internal";
-import type {
-  HeldLeaseStatus,
-  LeaseReport,
-  LeaseUpdate,
-  Transaction,
-  View,
-  Volume,
-  VolumeLease,
+import {
+  type HeldLeaseStatus,
+  type LeaseReport,
+  type LeaseUpdate,
+  type Transaction,
+  type View,
+  type Volume,
+  type VolumeLease,
+  volumeNamed,
 } from "@waggle/swarm-state";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import { failoverObstacleOf } from "../../../planner/failover/obstacles.ts";

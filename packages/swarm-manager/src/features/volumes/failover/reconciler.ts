@@ -1,5 +1,10 @@
-import { volumeNamed } from "@waggle/swarm-state/internal";
-import type { Transaction, View, Volume, VolumeLease } from "@waggle/swarm-state";
+import {
+  type Transaction,
+  type View,
+  type Volume,
+  type VolumeLease,
+  volumeNamed,
+} from "@waggle/swarm-state";
 import { ControlError } from "../../../errors.ts";
 import type { LeaderReconciler } from "../../../loop/reconcilers.ts";
 import { failoverObstacleOf } from "../../../planner/failover/obstacles.ts";

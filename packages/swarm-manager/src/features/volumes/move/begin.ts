@@ -1,10 +1,9 @@
-import { hasEnded } from "@waggle/swarm-state";
+import { hasEnded, volumeNamed } from "@waggle/swarm-state";
 import type { Node, Transaction, View, Volume } from "@waggle/swarm-state";
 import {
   blockOf,
   isVolumeName,
   pathOfPin,
-  volumeNamed,
   type VolumeOperation,
 } from "@waggle/swarm-state/internal";
 import { invalid, precondition } from "../../../errors.ts";

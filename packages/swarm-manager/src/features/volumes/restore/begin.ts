@@ -1,4 +1,4 @@
-import type { Transaction, View, Volume } from "@waggle/swarm-state";
+import { type Transaction, type View, type Volume, volumeNamed } from "@waggle/swarm-state";
 import {
   type DataSource,
   dataSourceOf,
@@ -6,7 +6,6 @@ import {
   pathOfPin,
   type RestoreOperation,
   stagingVolumeName,
-  volumeNamed,
 } from "@waggle/swarm-state/internal";
 import { ControlError, invalid, precondition } from "../../../errors.ts";
 import { VolumePins } from "../../../planner/volumes/pins.ts";

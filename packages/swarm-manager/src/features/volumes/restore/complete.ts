@@ -1,5 +1,4 @@
-import type { Transaction, Volume } from "@waggle/swarm-state";
-import { volumeNamed } from "@waggle/swarm-state/internal";
+import { type Transaction, type Volume, volumeNamed } from "@waggle/swarm-state";
 import { consistencyGroupOf } from "../../../planner/volumes/consumers.ts";
 import { isInPlace, type MovingVolume } from "../moving.ts";
 import { afterArrival, pinDigestOf, withStandby } from "../standby/fields.ts";

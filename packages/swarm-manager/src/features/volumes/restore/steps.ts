@@ -1,11 +1,10 @@
-import type { VolumeAccess, VolumeCopies } from "@waggle/swarm-state";
+import { type VolumeAccess, type VolumeCopies, volumeNamed } from "@waggle/swarm-state";
 import {
   chooseCopyMethod,
   copyVolumes,
   operationOf,
   type RestoreOperation,
   stagingVolumeName,
-  volumeNamed,
 } from "@waggle/swarm-state/internal";
 import { asideIdOf, asideNameOf } from "../history.ts";
 import { EXPORT_PAUSE_MS } from "../limits.ts";

@@ -1,8 +1,8 @@
 // Coordinates the standby copies of a stack, so that a deployment's recovery point is consistent
 // across volumes.
-import { TaskAccessError } from "@waggle/swarm-state";
+import { TaskAccessError, volumeNamed } from "@waggle/swarm-state";
 import type { CopyBarrier, SwarmStore, View } from "@waggle/swarm-state";
-import { onAbort, orAborted, volumeNamed } from "@waggle/swarm-state/internal";
+import { onAbort, orAborted } from "@waggle/swarm-state/internal";
 import { createGroupNamer } from "../../../planner/volumes/consumers.ts";
 import type { WantedPoint } from "../../../rules/deployment-points.ts";
 import { COORDINATED_COPIES_PER_NODE_MAX } from "../limits.ts";

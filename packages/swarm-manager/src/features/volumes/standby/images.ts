@@ -1,10 +1,15 @@
-import type { ImageRequest, Node, Task, View } from "@waggle/swarm-state";
+import {
+  type ImageRequest,
+  type Node,
+  type Task,
+  type View,
+  volumeNamed,
+} from "@waggle/swarm-state";
 import {
   artifactsOf,
   bundlesOf,
   executorFor,
   imageRequestOf,
-  volumeNamed,
   withDeadline,
 } from "@waggle/swarm-state/internal";
 import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";

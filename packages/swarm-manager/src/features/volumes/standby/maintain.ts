@@ -1,5 +1,5 @@
-import { TaskAccessError } from "@waggle/swarm-state";
-import { hostnameOf, volumeNamed } from "@waggle/swarm-state/internal";
+import { TaskAccessError, volumeNamed } from "@waggle/swarm-state";
+import { hostnameOf } from "@waggle/swarm-state/internal";
 import type { StandbyCopy, StandbySettings, Volume } from "@waggle/swarm-state";
 import { requireObject } from "../../../require.ts";
 import type { WantedPoint } from "../../../rules/deployment-points.ts";

@@ -1,10 +1,13 @@
-import type { Change, Node, Service, Stack, View, Volume } from "@waggle/swarm-state";
 import {
-  type QueuePosition,
-  STANDBY_EVERY_LABEL,
+  type Change,
+  type Node,
+  type Service,
+  type Stack,
+  type View,
+  type Volume,
   volumeNamed,
-  withScope,
-} from "@waggle/swarm-state/internal";
+} from "@waggle/swarm-state";
+import { type QueuePosition, STANDBY_EVERY_LABEL, withScope } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
 import { consistencyGroupOf, volumesOf } from "../../../planner/volumes/consumers.ts";
