@@ -83,12 +83,17 @@ function project(name: string, base: string, folder: string, more: TestUserConfi
 const SLOW_FOLDERS = { long: {}, hosts: MANY_PROCESSES };
 
 function projectsOf(name: string, base: string) {
+  // turbo starts the node's tests last, since it depends on most packages. With one worker, they
+  // would leave a core idle at the end.
+  const workers = isTaskOfTurbo && name === "node" ? { maxWorkers: 2 } : {};
   const slow = Object.entries(SLOW_FOLDERS).filter(([folder]) =>
     existsSync(join(root, base, "test", folder)),
   );
   return [
-    project(name, base, "test", { exclude: ["test/{hosts,long}/**"] }),
-    ...slow.map(([folder, more]) => project(`${name}:${folder}`, base, `test/${folder}`, more)),
+    project(name, base, "test", { ...workers, exclude: ["test/{hosts,long}/**"] }),
+    ...slow.map(([folder, more]) =>
+      project(`${name}:${folder}`, base, `test/${folder}`, { ...workers, ...more }),
+    ),
   ];
 }
 
