@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
+import { PEER_VERSION } from "../../packages/node/src/base/oldest-peer.ts";
 import { requestJoin } from "../../packages/node/src/protocols/join/client.ts";
 import { createJoinDialer } from "../../packages/node/src/protocols/join/dialer.ts";
 import { PROTOCOLS } from "../../packages/node/src/peer/network/protocols.ts";
@@ -42,6 +43,7 @@ export async function joinFleetNode(
       hostname,
       address,
       stateVersion: STATE_VERSION,
+      peerVersion: PEER_VERSION,
       certificateRequest,
     },
     token,
@@ -61,6 +63,7 @@ export async function joinFleetNode(
       resources: { nanoCpus: 8e9, memoryBytes: 32e9 },
       engine: { version: "", labels: {}, executors: [] },
       address,
+      peerVersion: PEER_VERSION,
       tls: { trustRoot: trust.root, issuer: trust.issuer },
     },
     dial: (to, signal) =>
