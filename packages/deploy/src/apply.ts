@@ -2,16 +2,18 @@ import { userInfo } from "node:os";
 import {
   type Client,
   type DeployRequestJson,
+  type HazardJson,
   isClientError,
   type RevisionJson,
   type RevisionSourceJson,
   type StackPlanJson,
 } from "@waggle/client";
 import type { Environment } from "@waggle/client/internal";
-import { commitOrderWarning } from "./commit-order.ts";
+import { commitOrderHazards } from "./commit-order.ts";
 import { type Deployment, createDeployment, repeatWhileDown } from "./deployment.ts";
 import { aborted, DeployError } from "./errors.ts";
 import { createWatch, followRevision } from "./follow.ts";
+import { codesOf } from "./hazards.ts";
 import type { DeployOptions, RollbackOptions } from "./options.ts";
 import type { PreparedFolders, VolumeSeeder } from "./volumes/volume-seeder.ts";
 
@@ -64,7 +66,11 @@ export async function applyToStack(
   const plan = skipsPoint ? { ...planned, Point: undefined } : planned;
   emit({ type: "planned", plan, revisionSource: plan.Restores?.Source ?? source });
   const { folders, newPaths = [], execute } = await planFolders(deployment, plan, data);
-  await warnOfCommitOrder(deployment, plan, source?.Commit, options.directory);
+  const { Hazards: hazards = [] } = plan;
+  await deployment.requireAccepted([
+    ...(await hazardsOfCommit(deployment, plan, source?.Commit, options.directory)),
+    ...hazards,
+  ]);
   if (dryRun) return { stack, plan };
   const needsConfirmation =
     force || request.WithData === true || plan.Changes.length + folders.fills.length > 0;
@@ -76,6 +82,7 @@ export async function applyToStack(
   // With the version, the request is safe to repeat.
   const submitted = {
     ...request,
+    ...(hazards.length > 0 && { Accept: codesOf(hazards) }),
     ...(newPaths.length > 0 && { NewPaths: newPaths }),
     ...(skipsPoint && { WithoutPoint: true }),
     Version: plan.Version,
@@ -93,19 +100,16 @@ export async function applyToStack(
   return { stack, plan, revision };
 }
 
-/**
- * Warns if the commit may lack deployed work. This is not an error, because scripts deploy earlier
- * commits on purpose.
- */
-async function warnOfCommitOrder(
+/** The managers have no repository, so only this machine can compare the commits. */
+async function hazardsOfCommit(
   deployment: Deployment,
   { Present: current, Changes: changes }: StackPlanJson,
   commit: string | undefined,
   directory: string | undefined,
-): Promise<void> {
-  if (changes.length === 0 || !current || commit === undefined || directory === undefined) return;
-  const warning = await commitOrderWarning(deployment, { directory, commit, current });
-  if (warning !== undefined) deployment.emit({ type: "warning", message: `Warning: ${warning}` });
+): Promise<HazardJson[]> {
+  if (changes.length === 0 || !current || commit === undefined || directory === undefined)
+    return [];
+  return commitOrderHazards(deployment, { directory, commit, current });
 }
 
 /**

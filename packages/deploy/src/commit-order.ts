@@ -1,4 +1,4 @@
-import type { RevisionJson } from "@waggle/client";
+import type { HazardJson, RevisionJson } from "@waggle/client";
 import type { Deployment } from "./deployment.ts";
 import { runGit } from "./git.ts";
 import { GIT_TIMEOUT_MS } from "./limits.ts";
@@ -11,43 +11,64 @@ interface Replacement {
   readonly current: Pick<RevisionJson, "Source" | "CreatedAt">;
 }
 
+const REWRITE = /^[\da-f]+:(?:commit \(amend\)|rebase)/;
+
 type GitRunner = (command: string) => Promise<string>;
 
-/**
- * A warning if the commit may lack work that is deployed. `undefined` for a step forward. Never
- * rejects.
- */
-export async function commitOrderWarning(
+/** A hazard if the commit may lack work that is deployed. None for a step forward. Never rejects. */
+export async function commitOrderHazards(
   context: Pick<Deployment, "env" | "signal">,
   replacement: Replacement,
-): Promise<string | undefined> {
+): Promise<HazardJson[]> {
   const { directory: cwd, commit, current } = replacement;
   const running = current.Source?.Commit ?? commit;
-  if (running === commit || !/^[\da-f]+$/.test(running)) return undefined;
+  if (running === commit || !/^[\da-f]+$/.test(running)) return [];
   const git: GitRunner = async (command) =>
     (await runGit(context, command, { cwd, timeout: GIT_TIMEOUT_MS })).output.trim();
   const counts = await git(`rev-list --left-right --count ${running}...${commit} --`);
   const [, lost, gained] = /^(\d+)\s+(\d+)$/.exec(counts) ?? [];
-  if (lost === "0") return undefined;
+  if (lost === "0") return [];
 
   const [own, deployed] = [commit.slice(0, 7), `the deployed commit ${running.slice(0, 7)}`];
   const undoes = `This undoes ${lost} ${lost === "1" ? "commit" : "commits"}`;
+  const older = (Message: string) => [{ Code: "older-commit", Message }];
+  const diverged = (Message: string) => [{ Code: "diverged-commit", Message }];
   if (gained === "0") {
-    return `${own} is older than ${deployed}. ${undoes}. If that is not intended, deploy the latest commit.`;
+    return older(`${own} is older than ${deployed}. ${undoes}. Deploy the latest commit instead.`);
   }
+  if (lost !== undefined && (await isRewritten(git, running, commit))) return [];
   if ((await git("rev-parse --is-shallow-repository")) === "true") {
-    return (await isKnownToBeLater(git, replacement))
-      ? undefined
-      : `${own} may be older than ${deployed}: this shallow clone cannot compare them. \`git fetch --unshallow\` gets the history.`;
+    if (await isKnownToBeLater(git, replacement)) return [];
+    return older(
+      `${own} was made before ${deployed} went live, and this shallow clone cannot show that it is newer. \`git fetch --unshallow\` gets the history.`,
+    );
   }
-  return lost === undefined
-    ? `Git does not find ${deployed} in this clone, so ${own} may be older, and undo its changes. \`git pull\` gets it, if it was pushed.`
-    : `${own} and ${deployed} have diverged. ${undoes}, unless that work was rebased or squashed. Otherwise, merge it first.`;
+  return diverged(
+    lost === undefined
+      ? `This clone lacks ${deployed}, so ${own} may undo its changes. \`git pull\` gets it, if it was pushed.`
+      : `${own} and ${deployed} have diverged. ${undoes}, unless that work was squashed. Merge it first.`,
+  );
+}
+
+/**
+ * Whether the deployed commit was amended or rebased. Either each of its changes has an equal one
+ * in `commit`, or the reflog shows that this branch had it, and was rewritten afterwards.
+ */
+async function isRewritten(git: GitRunner, running: string, commit: string): Promise<boolean> {
+  const range = `${running}...${commit}`;
+  if ((await git(`rev-list --count --cherry-pick --left-only --no-merges ${range} --`)) === "0") {
+    return true;
+  }
+  const branch = await git("symbolic-ref --quiet HEAD");
+  if (branch === "") return false;
+  const moves = (await git(`log --walk-reflogs --format=%H:%gs ${branch} --`)).split("\n");
+  const at = moves.findIndex((move) => move.startsWith(running));
+  return at > 0 && moves.slice(0, at).some((move) => REWRITE.test(move));
 }
 
 /**
  * Whether the commit is known to be newer than the deployed one. In a shallow clone, a commit still
- * names its parents and its time. So most deployments from CI need no warning.
+ * names its parents and its time. So most deployments from CI have no hazard.
  */
 async function isKnownToBeLater(
   git: GitRunner,

@@ -9,6 +9,7 @@ import {
 } from "@waggle/client/internal";
 import type { DeployedResources } from "@waggle/compose/stack";
 import type { DeployEvent } from "./events.ts";
+import { createHazardGate, type HazardGate } from "./hazards.ts";
 import { DEPLOY_OUTAGE_MS_MAX, DEPLOY_RETRY_MS } from "./limits.ts";
 import type { ApplyOptions } from "./options.ts";
 
@@ -21,11 +22,13 @@ export interface Deployment {
   readonly env: Environment;
   readonly signal: AbortSignal;
   readonly emit: (event: DeployEvent) => void;
+  readonly requireAccepted: HazardGate;
 }
 
 export function createDeployment(client: Client, stack: string, options: ApplyOptions): Deployment {
   const { env = process.env, signal = new AbortController().signal, dryRun = false } = options;
-  return { client, stack, dryRun, env, signal, emit: (event) => options.onEvent?.(event) };
+  const emit = (event: DeployEvent): void => options.onEvent?.(event);
+  return { client, stack, dryRun, env, signal, emit, requireAccepted: createHazardGate(options) };
 }
 
 /**

@@ -1,3 +1,5 @@
+import type { HazardJson } from "@waggle/client";
+
 /**
  * Why a deployment did not succeed. It is always safe to deploy again.
  *
@@ -7,6 +9,7 @@
  * | `fill-failed` | a folder could not be copied into its new volume | no |
  * | `conflict` | another deployment has changed which folders are volumes | no |
  * | `declined` | `confirm` refused the plan | no |
+ * | `hazard` | a harmful step was not accepted; `hazards` has its code and message | no |
  * | `aborted` | the signal was aborted; the managers complete a revision that was submitted | after the event `submitted` |
  * | `lost` | the progress cannot be read; the managers complete a revision that was submitted | after the event `submitted` |
  * | `replaced` | a later revision replaced this one before it was complete | maybe |
@@ -19,6 +22,7 @@ export type DeployErrorCode =
   | "fill-failed"
   | "conflict"
   | "declined"
+  | "hazard"
   | "aborted"
   | "lost"
   | "replaced"
@@ -35,10 +39,17 @@ const brand = Symbol.for("@waggle/deploy.DeployError");
 export class DeployError extends Error {
   override readonly name = "DeployError";
   readonly code: DeployErrorCode;
+  /** The hazards that were not accepted. Empty unless `code` is `hazard`. */
+  readonly hazards: readonly HazardJson[];
 
-  constructor(code: DeployErrorCode, message: string, options?: ErrorOptions) {
+  constructor(
+    code: DeployErrorCode,
+    message: string,
+    options?: ErrorOptions & { readonly hazards?: readonly HazardJson[] },
+  ) {
     super(message, options);
     this.code = code;
+    this.hazards = options?.hazards ?? [];
     Object.defineProperty(this, brand, { value: true });
   }
 }

@@ -1,6 +1,7 @@
 import type {
   ClientError,
   FindingJson,
+  HazardJson,
   PinnedVolumeJson,
   RevisionSourceJson,
   StackPlanJson,
@@ -78,6 +79,8 @@ export type DeployEvent =
   | { readonly type: "data-planned"; readonly plan: StackPlanJson; readonly folders: FolderPlan }
   /** A warning about secret files that are sent, the plan, its commit, or a volume's import. */
   | { readonly type: "warning"; readonly message: string }
+  /** A step would do harm. `isAccepted`: the option `accept` has its code. */
+  | { readonly type: "hazard"; readonly hazard: HazardJson; readonly isAccepted: boolean }
   /** The upload of a folder into its volume has begun. */
   | { readonly type: "filling"; readonly fill: VolumeFill }
   /** How much of that folder is sent, at most every 2 s. */

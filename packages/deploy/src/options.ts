@@ -1,4 +1,4 @@
-import type { StackPlanJson } from "@waggle/client";
+import type { HazardJson, StackPlanJson } from "@waggle/client";
 import type { DeployEvent } from "./events.ts";
 
 /** The options that a deployment and a rollback share. */
@@ -10,9 +10,16 @@ export interface ApplyOptions {
   readonly onEvent?: ((event: DeployEvent) => void) | undefined;
   /**
    * Called for confirmation before a plan with changes is applied, and always with `force`.
-   * Default: every plan is applied.
+   * Default: every plan is applied. It accepts no hazard.
    */
   readonly confirm?: ((plan: StackPlanJson) => boolean | Promise<boolean>) | undefined;
+  /** The codes of the hazards to accept, such as `older-commit`. Default: none. */
+  readonly accept?: readonly string[] | undefined;
+  /**
+   * Called for each hazard whose code is not in `accept`. Default: such a hazard ends the
+   * deployment with the error `hazard`, and nothing changes.
+   */
+  readonly confirmHazard?: ((hazard: HazardJson) => boolean | Promise<boolean>) | undefined;
   /** Aborts builds, uploads and waiting. The managers complete a revision that was submitted. */
   readonly signal?: AbortSignal | undefined;
   /**

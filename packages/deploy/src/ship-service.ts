@@ -19,7 +19,7 @@ export async function shipService(
   client: Client,
   project: Project,
   name: string,
-  options: Pick<ApplyOptions, "onEvent" | "signal" | "env"> = {},
+  options: Pick<ApplyOptions, "onEvent" | "signal" | "env" | "accept" | "confirmHazard"> = {},
 ): Promise<StackSpecJson> {
   const deployment = createDeployment(client, project.model.name, options);
   const translated = await translate(deployment, project);

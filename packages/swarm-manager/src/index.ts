@@ -156,6 +156,7 @@ export type {
 export type { NamedObject } from "./rules/format.ts";
 export type {
   DeployRequest,
+  Hazard,
   StackChange,
   StackOutage,
   StackData,

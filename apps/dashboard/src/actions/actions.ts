@@ -86,7 +86,14 @@ export function rollBackStack(stack: StackRow, revision?: number): Action {
     verb: "Roll back",
     preview: async () => {
       const stackPlan = await postTo(endpoints.planStack, { params, body: { Revision: revision } });
-      const request = { Revision: revision, Version: stackPlan.Version, Author: "dashboard" };
+      // The dialog applies the plan only when each hazard is ticked.
+      const Accept = stackPlan.Hazards?.map(({ Code }) => Code);
+      const request = {
+        Revision: revision,
+        Version: stackPlan.Version,
+        Author: "dashboard",
+        Accept,
+      };
       const canUndo = state === "deployed" && number === stackPlan.Version;
       return {
         stackPlan,

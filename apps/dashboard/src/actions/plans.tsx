@@ -67,6 +67,14 @@ export function StackPlan({ plan }: { readonly plan: StackPlanJson }) {
           Replaces: ({ Restarts }) => (Restarts === 0 ? undefined : count(Restarts, "task")),
         }}
       />
+      {plan.Hazards?.map(({ Code, Message }) => (
+        <p key={Message} class="notice bad">
+          {Message}{" "}
+          <label class="words">
+            <input type="checkbox" required /> Accept {Code}
+          </label>
+        </p>
+      ))}
       {plan.Warnings.map((warning) => (
         <p key={warning} class="notice warn">
           {warning}

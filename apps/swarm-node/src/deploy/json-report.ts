@@ -1,4 +1,4 @@
-import type { StackPlanJson } from "@waggle/client";
+import type { HazardJson, StackPlanJson } from "@waggle/client";
 import { formatNotice } from "@waggle/compose";
 import type { DeployEvent } from "@waggle/deploy";
 import { InvalidArgumentError } from "commander";
@@ -16,6 +16,7 @@ export class JsonReport {
   #revision: number | undefined;
   #failure: { Service: string; Message: string } | undefined;
   readonly #warnings = new Set<string>();
+  readonly #hazards: (HazardJson & { readonly Accepted: boolean })[] = [];
   readonly #outputs = new Map<string, readonly string[]>();
   /** The service that the next output belongs to. */
   #crashed = "";
@@ -24,6 +25,8 @@ export class JsonReport {
   record(event: DeployEvent): void {
     if (event.type === "planned") this.#plan = event.plan;
     else if (event.type === "submitted") this.#revision = event.revision;
+    else if (event.type === "hazard")
+      this.#hazards.push({ ...event.hazard, Accepted: event.isAccepted });
     else if (event.type === "warning") this.warn(useCliTerms(event.message));
     else if (event.type === "notice") this.warn(`${event.subject}: ${event.message}`);
     else if (event.type === "translated") this.warn(event.notices.map(formatNotice).join("\n"));
@@ -66,6 +69,7 @@ export class JsonReport {
       Result: result,
       Revision: this.#revision,
       Plan: this.#plan,
+      Hazards: this.#hazards,
       Warnings: [...this.#warnings],
       Addresses: this.addresses.map(({ service, url, port, answers, status, problem }) => ({
         Service: service,

@@ -65,6 +65,8 @@ class LiveProgress {
   #dropOutdated(event: DeployEvent): void {
     // The lines before a plan may be those of another deployment, which this one has waited for.
     if (event.type === "planned" || event.type === "submitted") this.#clear();
+    // A question may follow.
+    if (event.type === "hazard") this.#clear();
     if (event.type === "service-failed") this.#services.delete(event.service);
     if (event.type === "rolling-back") this.end();
   }

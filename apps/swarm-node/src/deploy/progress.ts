@@ -58,6 +58,11 @@ export function renderEvent(stack: string, event: DeployEvent, isTerminal: boole
       return renderChangedFolder(event.folder, event.needsRoot);
     case "warning":
       return `${useCliTerms(event.message)}\n`;
+    case "hazard":
+      return renderLine(
+        `${event.isAccepted ? "Accepted hazard" : "Hazard"} ${event.hazard.Code}`,
+        useCliTerms(event.hazard.Message),
+      );
     case "filling":
       return renderFill(event.fill);
     case "fill-progress":

@@ -16,6 +16,7 @@ import { repeatWhileDown } from "@waggle/deploy/internal";
 import type { CliIo } from "../io/cli-io.ts";
 import { printRiskSummary } from "../io/risk-summary.ts";
 import type { StackIo } from "./addresses.ts";
+import { hazardOptions } from "./hazards.ts";
 import type { JsonReport } from "./json-report.ts";
 import { describeNewVolumes, describeRestoredData, describeSharedVolumes } from "./plan.ts";
 import { withProgress } from "./live-progress.ts";
@@ -29,6 +30,7 @@ export interface ApplyFlags {
   readonly yes: boolean;
   readonly detach: boolean;
   readonly force: boolean;
+  readonly accept?: readonly string[];
 }
 
 /** The options of `deploy`. */
@@ -130,9 +132,18 @@ async function confirmPlan({ yes }: Pick<ApplyFlags, "yes">, io: CliIo): Promise
   return yes || (await io.confirm?.("Apply this plan?")) === true;
 }
 
-function optionsOf({ dryRun, detach, force, yes }: ApplyFlags, io: CliIo): ApplyOptions {
+function optionsOf(flags: ApplyFlags, io: CliIo): ApplyOptions {
+  const { dryRun, detach, force, yes } = flags;
   const confirm = (): Promise<boolean> => confirmPlan({ yes }, io);
-  return { dryRun, detach, force, confirm, env: io.env, signal: io.signal };
+  return {
+    ...hazardOptions(flags, io),
+    dryRun,
+    detach,
+    force,
+    confirm,
+    env: io.env,
+    signal: io.signal,
+  };
 }
 
 /**

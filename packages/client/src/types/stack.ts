@@ -65,6 +65,8 @@ export type DeployRequestJson = Optional<{
    * revision has ended.
    */
   Force: boolean;
+  /** The codes of the plan's `Hazards`. A hazard that is not named here refuses the request. */
+  Accept: readonly string[];
   /** Those `NewPaths` of the plan that the nodes create as empty folders. */
   NewPaths: readonly string[];
   /** Skips the recovery point before the deployment. */
@@ -93,6 +95,9 @@ export interface StackPlanJson {
   readonly Version: number;
   /** Empty if the stack is already in the desired state. */
   readonly Changes: readonly StackChangeJson[];
+  /** The request is refused unless its `Accept` has their codes. */
+  readonly Hazards?: readonly HazardJson[] | undefined;
+  /** Information. No harm follows from it. */
   readonly Warnings: readonly string[];
   /** Each place in which the stack keeps data. */
   readonly Data?: readonly StackDataJson[] | undefined;
@@ -113,6 +118,14 @@ export interface StackPlanJson {
   readonly Restores?: RevisionJson | undefined;
   /** The recovery point that is taken before any service changes. */
   readonly Point?: { readonly Name: string; readonly Volumes: readonly string[] } | undefined;
+}
+
+/** A harmful step of a deployment or a rollback. */
+export interface HazardJson {
+  /** Names the kind of harm, such as `data-replaced`. Later releases add codes, and change none. */
+  readonly Code: string;
+  /** What would happen, and how to avoid it. */
+  readonly Message: string;
 }
 
 /** A place in which a stack keeps data. */

@@ -58,7 +58,14 @@ async function deployForScript(command: CliCommand, flags: DeployFlags, io: CliI
 export function withApplyOptions(command: CliCommand): CliCommand {
   return command
     .flag("--dry-run", "only show the plan")
-    .flag("-y, --yes", "apply the plan without confirmation; required without a terminal")
+    .flag(
+      "-y, --yes",
+      "apply the plan without confirmation; required without a terminal. Accepts no hazard",
+    )
+    .listOption(
+      "--accept <code>",
+      "accept the hazards with this code, such as older-commit (repeatable)",
+    )
     .flag("--force", "do not wait for a deployment in progress, and stop its running jobs")
     .flag("-d, --detach", "do not wait until the services are ready");
 }

@@ -99,6 +99,7 @@ const deployRequest = record("DeployRequest", {
     ),
     timeoutMs: field("Timeout", zeroAsAbsent(duration)),
     force: field("Force", zeroAsAbsent(flag)),
+    accept: field("Accept", nullable(list(text))),
     newPaths: field("NewPaths", nullable(list(text))),
     withoutPoint: field("WithoutPoint", zeroAsAbsent(flag)),
     withData: field("WithData", zeroAsAbsent(flag)),

@@ -71,6 +71,7 @@ export function writeStackPlan({
   version,
   data,
   changes,
+  hazards,
   warnings,
   newPaths,
   clusters,
@@ -95,6 +96,7 @@ export function writeStackPlan({
         NeedsHost: outage.needsHost,
       },
     })),
+    Hazards: hazards.map(({ code, message }) => ({ Code: code, Message: escapeControls(message) })),
     Warnings: warnings.map(escapeControls),
     Data: data?.map((place) => ({
       Kind: place.kind,

@@ -48,6 +48,8 @@ export interface DeployRequest {
    * for both to finish.
    */
   readonly force?: boolean | undefined;
+  /** The codes of the hazards that the caller accepts. Any other hazard refuses the request. */
+  readonly accept?: readonly string[] | undefined;
   /** Those `newPaths` of the plan that the nodes create as empty folders. Default: none. */
   readonly newPaths?: readonly string[] | undefined;
   /**
@@ -65,6 +67,14 @@ export interface DeployRequest {
    * volume with none of them stays as it is.
    */
   readonly points?: readonly string[] | undefined;
+}
+
+/** A harmful step of a deployment. */
+export interface Hazard {
+  /** Names the kind of harm, such as `data-replaced`. Codes do not change between releases. */
+  readonly code: string;
+  /** What would happen, and how to avoid it. */
+  readonly message: string;
 }
 
 /** The change of one object. */
@@ -134,6 +144,9 @@ export interface StackPlan {
   /** The number of the latest deployment, or 0. */
   readonly version: number;
   readonly changes: readonly StackChange[];
+  /** The request is refused unless its `accept` has their codes. */
+  readonly hazards: readonly Hazard[];
+  /** Information. No harm follows from it. */
   readonly warnings: readonly string[];
   readonly data?: readonly StackData[] | undefined;
   /** Paths of the host that services of a Compose project mount, and at which no node has files. */
@@ -190,7 +203,7 @@ export interface StackReads {
   getStack(name: string): Promise<StackView>;
   /** Lists a stack's deployments, oldest first. */
   listDeployments(name: string): Promise<readonly Deployment[]>;
-  /** Computes what a deployment would do. Fails as `deployStack` would. Changes nothing. */
+  /** Computes what a deployment would do. Fails as `deployStack` would, except for hazards. Changes nothing. */
   planStack(request: DeployRequest): Promise<StackPlan>;
   /** What a deployment waits for, or why it failed. */
   explainStack(name: string): Promise<Omit<Explanation, "kind">>;

@@ -13,6 +13,8 @@ import { beginRestoringData } from "./data/rollback-steps.ts";
 import { beginDeployment } from "./deployments.ts";
 import { requireNoAwaitedJob } from "./earlier-jobs.ts";
 import { writeFile } from "./files.ts";
+import { findHazards } from "./hazards/find.ts";
+import { requireAccepted } from "./hazards/hazard.ts";
 import { joinDeployment } from "./join-deployment.ts";
 import { type Proposal, buildProposal, runningContent } from "./proposal.ts";
 import { simulateDeployment } from "./dry-run.ts";
@@ -57,7 +59,11 @@ export async function deployStack(
       addsPath === true ||
       request.withData === true ||
       stack?.isRemoving === true;
-    return isSame && latest.state === "deployed" && !hasWork ? { latest } : { latest, proposal };
+    if (isSame && latest.state === "deployed" && !hasWork) return { latest };
+    requireVersion(name, latest?.number ?? 0, request.version);
+    const views = { before: store.view(), after: view };
+    requireAccepted(await findHazards(work, { request, proposal, views }), request.accept);
+    return { latest, proposal };
   });
   const { latest, proposal } = checked;
   if (proposal === undefined) {
@@ -65,7 +71,6 @@ export async function deployStack(
     return store.update((tx) => joinDeployment(tx, checked.latest, request));
   }
   const version = latest?.number ?? 0;
-  requireVersion(name, version, request.version);
   const { pins } = await locateData(context, store.view(), proposal.content);
   const data = await chooseRollbackData(context, store.view(), request, proposal);
   for (const file of proposal.files) await store.update((tx) => writeFile(tx, file));

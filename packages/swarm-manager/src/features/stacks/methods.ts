@@ -60,6 +60,7 @@ const deployRequest = record<DeployRequest>({
   onFailure: optional(oneOf(["rollback", "stop"])),
   timeoutMs: optional(number(1, DURATION_MS_MAX)),
   force: optional(flag),
+  accept: optional(list(shortText, STACK_OBJECTS_MAX)),
   newPaths: optional(list(anyText, STACK_OBJECTS_MAX)),
   withoutPoint: optional(flag),
   withData: optional(flag),

@@ -29,6 +29,7 @@ import { earlierImageWarnings } from "./earlier-images.ts";
 import { jobWarnings, requireNoAwaitedJob } from "./earlier-jobs.ts";
 import { socketWarnings } from "./engine-socket.ts";
 import { exposureWarnings } from "./exposure.ts";
+import { findHazards } from "./hazards/find.ts";
 import { mergeWarnings } from "./merge-warnings.ts";
 import { movedTagWarnings } from "./moved-tags.ts";
 import { clusterWarnings, idleNodeWarnings } from "./placement-warnings.ts";
@@ -59,6 +60,8 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
   const simulation = new Simulation(work);
   await simulation.prepare();
   const changes = await simulateDeployment(work, request.name, proposal);
+  const views = { before: work.stored(), after: view };
+  const hazards = await findHazards(work, { request, proposal, views });
   // After the dry run, which refuses paths that the user may not mount.
   const [located, newPaths] = await Promise.all([
     locateData(work, work.stored(), proposal.content),
@@ -77,7 +80,6 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
     for (const task of formerConsumersOf(view, name)) simulation.include(task);
   }
   await simulation.run();
-  const views = { before: work.stored(), after: view };
   const section = await describeData(work, views, proposal.content, { ...located, newPaths });
   const removed = changes
     .filter(({ kind, action }) => kind === "service" && action === "remove")
@@ -115,6 +117,7 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
   return {
     version: latest?.number ?? 0,
     changes,
+    hazards,
     warnings: mergeWarnings(warnings, subjects),
     waitsFor,
     clusters: clustersIn(views.before, proposal.content),
