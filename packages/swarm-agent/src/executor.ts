@@ -131,6 +131,11 @@ export interface Controller {
   status(): ContainerStatus | undefined;
   /** The task's ports on this node, including automatically chosen ones. Optional. */
   ports?(): readonly PortConfig[] | undefined;
+  /**
+   * Whether the running task listens on a TCP port that other tasks can reach. Rejects if that is
+   * unknown. Optional.
+   */
+  listens?(): Promise<boolean>;
   /** The task's output, in the order in which it was read. */
   logs(options: LogOptions): AsyncIterable<LogLine>;
   /**

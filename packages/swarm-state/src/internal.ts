@@ -72,6 +72,7 @@ export {
   COMPOSE_LABEL,
   followsCompose,
   IMAGE_LABEL,
+  INFERRED_ORDER_LABEL,
   mayComplete,
   PULL_POLICY_LABEL,
   restartConditionOf,

@@ -8,6 +8,7 @@ const SHARING = `set ${START_FIRST} if two tasks can share it (databases cannot)
  * @param shared - Advice that the plan gives elsewhere.
  */
 export function outageLines(outage: StackOutageJson, shared?: SharedAdvice): string[] {
+  if (outage.IsWorker === true) return ["the old task stops first, since it serves no port"];
   const { HoldMs: holdMs = 0 } = outage;
   const held = holdMs > 0 ? `; routes hold requests for up to ${Math.round(holdMs / 1_000)} s` : "";
   const [reason, advice] = wordsOf(outage);
@@ -23,7 +24,7 @@ export type SharedAdvice = ReadonlyMap<string, readonly string[]>;
 export function sharedAdviceOf(changes: readonly StackChangeJson[]): SharedAdvice {
   const names = new Map<string, string[]>();
   for (const { Name: name, Outage: outage } of changes) {
-    const [, advice] = outage ? wordsOf(outage) : [];
+    const [, advice] = outage && outage.IsWorker !== true ? wordsOf(outage) : [];
     if (advice !== undefined) names.getOrInsert(advice, []).push(name);
   }
   return new Map([...names].filter(([, services]) => services.length > 1));

@@ -1,6 +1,12 @@
 import { expect, test } from "vitest";
 import { outageLines } from "../../src/deploy/outage.ts";
 
+test("a worker that stops first is no outage to avoid", () => {
+  expect(outageLines({ Cause: "order", IsWorker: true })).toEqual([
+    "the old task stops first, since it serves no port",
+  ]);
+});
+
 test("the plan says why a service is unavailable, whether requests wait, and what helps", () => {
   expect(outageLines({ Cause: "volume", Subject: "blog_uploads", HoldMs: 30_000 })).toEqual([
     "unavailable while it restarts (it has the volume blog_uploads); routes hold requests for up to 30 s",

@@ -191,6 +191,8 @@ export interface StackOutageJson {
    * service is bound to one address, or also uses data or a device.
    */
   readonly NeedsHost?: boolean | undefined;
+  /** For `order`: true if nobody has chosen it. The service is a single replica that serves nobody. */
+  readonly IsWorker?: boolean | undefined;
 }
 
 /** A stack, and the progress of its latest revision. */

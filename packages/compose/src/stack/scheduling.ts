@@ -80,15 +80,18 @@ export function restartOf(
  * Whether the service may be a one-time setup step, which is not restarted after it exits with 0. A
  * service that looks like a server is restarted.
  */
-export function mayBeSetupStep(
-  { service, servers, key }: ServiceContext,
-  routeLabels: Named<string>,
-): boolean {
-  const { restart, deploy, ports = [], expose = [] } = service;
+export function mayBeSetupStep(context: ServiceContext, routeLabels: Named<string>): boolean {
+  const { service, servers, key } = context;
+  const isServer = servers.has(key) || declaresPorts(context, routeLabels);
+  return !isServer && (service.restart ?? service.deploy?.restart_policy) === undefined;
+}
+
+/** Whether the service has a route, `ports` or `expose`. */
+export function declaresPorts({ service }: ServiceContext, routeLabels: Named<string>): boolean {
+  const { deploy, ports = [], expose = [] } = service;
   const labels = Object.keys({ ...routeLabels, ...deploy?.labels });
   const isRouted = labels.some((label) => label.startsWith("waggle.route"));
-  const isServer = isRouted || servers.has(key) || ports.length + expose.length > 0;
-  return !isServer && (restart ?? deploy?.restart_policy) === undefined;
+  return isRouted || ports.length + expose.length > 0;
 }
 
 /** Translates the limits and reservations, of `deploy` and of the service itself. */

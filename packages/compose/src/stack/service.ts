@@ -1,5 +1,4 @@
 import type {
-  EndpointSpecJson,
   MountJson,
   StackDependencyJson,
   StackServiceJson,
@@ -26,6 +25,7 @@ import {
   rolloutOf,
 } from "./scheduling.ts";
 import { serviceName, sortedEntries, STACK_LABEL } from "./text.ts";
+import { defaultOrderOf } from "./update-order.ts";
 
 const CONDITIONS = {
   service_started: "started",
@@ -51,7 +51,8 @@ export async function translateService(context: ServiceContext): Promise<StackSe
   };
   const EndpointSpec = endpointOf(context);
   const routeLabels = await translateRoutes(context);
-  const order = canRunTwice(task, EndpointSpec) ? "start-first" : "stop-first";
+  const translated = { task, endpoint: EndpointSpec, routeLabels };
+  const { order, labels: orderLabels } = defaultOrderOf(context, translated);
   for (const key of ["update_config", "rollback_config"] as const) {
     if (isJob && service.deploy?.[key] !== undefined) {
       report.at("deploy", key).notice("has no effect on a job");
@@ -65,12 +66,7 @@ export async function translateService(context: ServiceContext): Promise<StackSe
         ...(task.ContainerSpec.Mounts?.some(isLocalVolume) === true && {
           "waggle.pin-volumes": "true",
         }),
-        // Otherwise a task with an anonymous volume, or a `VOLUME` of its image, stops before the
-        // next one starts.
-        ...(!isJob &&
-          service.deploy?.update_config?.order === "start-first" && {
-            "waggle.share-volumes": "true",
-          }),
+        ...(!isJob && orderLabels),
         ...(!isJob && mayBeSetupStep(context, routeLabels) && { "waggle.may-complete": "true" }),
         ...pullLabelsOf(service),
         ...routeLabels,
@@ -97,25 +93,6 @@ export async function translateService(context: ServiceContext): Promise<StackSe
 function isLocalVolume({ Type, Source, VolumeOptions }: MountJson): boolean {
   const driver = VolumeOptions?.DriverConfig?.Name ?? "local";
   return Type === "volume" && Source !== undefined && driver === "local";
-}
-
-/**
- * Whether a new task may start beside the old one. Two databases on the same files would damage
- * them.
- */
-function canRunTwice(
-  { ContainerSpec, Networks = [] }: TaskSpecJson,
-  { Ports = [] }: EndpointSpecJson,
-): boolean {
-  const { Mounts = [], Devices = [] } = ContainerSpec;
-  const isShared = ({ Type, Source, ReadOnly }: MountJson): boolean =>
-    Type === "volume" ? Source !== undefined : Type === "bind" && ReadOnly !== true;
-  return (
-    Devices.length === 0 &&
-    !Mounts.some(isShared) &&
-    !Ports.some(({ PublishMode }) => PublishMode === "host") &&
-    !Networks.some(({ Target }) => Target === "host")
-  );
 }
 
 /** Translates `depends_on`. Skips optional dependencies on services whose profile is inactive. */

@@ -32,6 +32,7 @@ secrets: { token: { environment: TOKEN }, old: { external: true } }`,
   expect(service("api").Labels).toEqual({
     ...STACK,
     c: "d",
+    "waggle.inferred-order": "stop-first",
     "waggle.compose": "true",
     "waggle.may-complete": "true",
   });
@@ -187,6 +188,32 @@ test.each([
 ])("with %s, updates are %s", async (keys, Order) => {
   const { service } = await translate(web(keys, "volumes: { data: }"));
   expect(service("web").UpdateConfig).toEqual({ Parallelism: 1, Order });
+});
+
+test.each([
+  ["init: true", "stop-first", "stop-first", "stop-first"],
+  ["expose: [9000]", "start-first", "start-first", undefined],
+  ["scale: 2", "start-first", "start-first", "start-first"],
+  ["deploy: { update_config: { order: start-first } }", "start-first", "start-first", undefined],
+  [
+    "expose: [80], deploy: { update_config: { order: stop-first } }",
+    "stop-first",
+    "stop-first",
+    undefined,
+  ],
+  ["deploy: { rollback_config: { order: start-first } }", "stop-first", "start-first", undefined],
+])("with %s, updates are %s and rollbacks %s", async (keys, ...expected) => {
+  const { UpdateConfig, RollbackConfig, Labels } = (await translate(web(keys))).service("web");
+  const inferred = Labels?.["waggle.inferred-order"];
+  expect([UpdateConfig?.Order, RollbackConfig?.Order, inferred]).toEqual(expected);
+});
+
+test("a service that others depend on starts first, until its node knows better", async () => {
+  const { service } = await translate(
+    "services: { a: { image: a, depends_on: [b] }, b: { image: b } }",
+  );
+  expect(service("b").UpdateConfig?.Order).toBe("start-first");
+  expect(service("b").Labels).toHaveProperty(["waggle.inferred-order"], "start-first");
 });
 
 test("a service that others wait for until it has completed is a job, and so are the steps before a service", async () => {

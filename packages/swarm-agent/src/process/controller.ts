@@ -235,20 +235,28 @@ class ProcessController implements Controller {
 
   async access({ signal }: StepOptions): Promise<TaskAccess> {
     const { createProcessAccess } = await import("./access/process-access.ts");
-    const { createProcessPorts } = await import("./access/process-ports.ts");
     return createProcessAccess({
       ...this.#options,
-      ports: (this.#ports ??= createProcessPorts(this.#options)),
+      ports: await this.#openPorts(),
       signal,
       plan: (task) => this.#planInside(task),
       isRunning: async () => (await this.#observe()).kind === "running",
     });
   }
 
+  async listens(): Promise<boolean> {
+    return (await (await this.#openPorts()).listeners()).some(({ isLocal }) => isLocal !== true);
+  }
+
   /** Measures the processes in the session that the task's shell leads. */
   async usage(): Promise<UsageReading | undefined> {
     const shell = await this.#files.shim();
     return shell && readSessionUsage(shell.pid);
+  }
+
+  async #openPorts(): Promise<PortSource> {
+    const { createProcessPorts } = await import("./access/process-ports.ts");
+    return (this.#ports ??= createProcessPorts(this.#options));
   }
 
   /** Plans a further command in the running task. */

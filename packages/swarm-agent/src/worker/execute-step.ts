@@ -1,10 +1,12 @@
 import type { Task, TaskStatus } from "@waggle/swarm-state";
+import { withScope } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import { textOf, textOfExit } from "../errors.ts";
 import type { AgentLogger } from "../events.ts";
 import type { Controller, StepOptions, TaskExit } from "../executor.ts";
 import type { Transition } from "./status-tracker.ts";
 import type { Step } from "./step.ts";
+import { mayBeWorker, untilListening } from "./until-listening.ts";
 import { type MissingDiskOf, untilDisksAreMounted } from "./until-mounted.ts";
 import { type NotReady, untilReady } from "./until-ready.ts";
 
@@ -30,6 +32,7 @@ export interface StepContext extends StepHooks {
   /** Whether an earlier agent began to start the task. */
   readonly wasStarting: boolean;
   readonly onPaused: (isPaused: boolean) => void;
+  readonly onListens: (listens: boolean) => void;
 }
 
 /** Does the work of one step, and resolves to the state that the task has reached. */
@@ -38,8 +41,8 @@ export async function executeStep(
   context: StepContext,
   options: StepOptions,
 ): Promise<Transition> {
-  const { task, controller, clock, missingDiskOf, onServing, onPaused } = context;
-  const { signal, onVolumes } = options;
+  const { task, controller, clock, missingDiskOf, onServing } = context;
+  const { signal } = options;
   const current = (): Task => ({ ...task(), status: context.status() });
   const untilMounted = (): Promise<void> | undefined =>
     missingDiskOf && untilDisksAreMounted({ task: current(), clock, missingDiskOf }, options);
@@ -70,7 +73,7 @@ export async function executeStep(
         const fields = { taskId: task().id, error: textOf(error) };
         context.logger?.warn("could not record the disks of a running task", fields);
       });
-      return exited(await (await controller()).wait({ signal, onServing, onVolumes, onPaused }));
+      return exited(await wait(await controller(), context, options));
     case "shutdown":
       onServing?.(false);
       await (await controller()).shutdown({ signal, stopCause: task().stopCause });
@@ -87,6 +90,19 @@ async function start(
   const started = { controller, clock, task: task() };
   const exit = why && (await untilReady({ ...started, whyNotReady: () => why(task()) }, options));
   return exit === undefined ? { state: "running" } : exited(exit);
+}
+
+function wait(
+  controller: Controller,
+  { task, status, clock, onServing, onPaused, onListens }: StepContext,
+  { signal, onVolumes }: StepOptions,
+): Promise<TaskExit> {
+  const ended = controller.wait({ signal, onServing, onVolumes, onPaused });
+  if (!mayBeWorker({ ...task(), status: status() })) return ended;
+  return withScope(signal, (scope) => {
+    void untilListening({ controller, clock, onListens }, scope.signal);
+    return ended;
+  });
 }
 
 function exited(exit: TaskExit): Transition {

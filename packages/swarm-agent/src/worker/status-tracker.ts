@@ -99,6 +99,12 @@ export class StatusTracker {
     else this.#update({ message: messages.running ?? "", reason: undefined });
   };
 
+  /** The time of the status stays: it says since when the task runs. */
+  readonly noteListens = (listens: boolean): void => {
+    if (this.#status.state !== "running" || listens === this.#status.listens) return;
+    this.#set({ ...this.#status, listens });
+  };
+
   #update(news: Partial<Pick<TaskStatus, "message" | "error" | "reason" | "volumes">>): void {
     this.#set({ ...this.#status, ...news, timestampMs: this.#options.clock.now() });
   }

@@ -213,6 +213,7 @@ export class TaskRunner {
       controller: this.controller,
       wasStarting: this.#options.status.state === "starting",
       onPaused: this.#tracker.notePaused,
+      onListens: this.#tracker.noteListens,
     };
     const options = { signal, onProgress, onVolumes: this.#tracker.noteVolumes };
     const execute = async (): Promise<Transition> => ({

@@ -271,6 +271,7 @@ export class Worker {
       taskStateRank(own.state) > taskStateRank(task.status.state) ||
       own.localRestarts?.count !== task.status.localRestarts?.count ||
       isPaused(own) !== isPaused(task.status) ||
+      (own.listens !== undefined && own.listens !== task.status.listens) ||
       (own.volumes !== undefined && task.status.volumes === undefined);
     if (isAhead) this.#options.report(task.id, own);
   }

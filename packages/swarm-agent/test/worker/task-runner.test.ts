@@ -59,6 +59,22 @@ test("the message of a running task shows a pause", async () => {
   );
 });
 
+test("a single task of a Compose service reports whether it listens, until it does", async () => {
+  const listens = vi.fn<() => Promise<boolean>>().mockRejectedValueOnce(new Error("unknown"));
+  listens.mockResolvedValueOnce(false).mockResolvedValueOnce(false).mockResolvedValue(true);
+  const task = { ...testTask(), service: { name: "api", labels: { "waggle.compose": "true" } } };
+  const { runner, clock, seen } = setup({ ...createScriptedController(), listens }, task);
+  const reported = [];
+  for (const ms of [0, 250, 500, 1_000, 60_000]) {
+    await settle();
+    await clock.advance(ms);
+    await settle();
+    reported.push(runner.status().listens);
+  }
+  expect(reported).toEqual([undefined, false, false, true, true]);
+  expect([listens.mock.calls.length, seen.slice(4).length]).toEqual([4, 3]);
+});
+
 test("a running task whose disks cannot be recorded keeps running, with a warning", async () => {
   const task = testTask();
   const logger = { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() };

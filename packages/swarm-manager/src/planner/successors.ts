@@ -4,13 +4,13 @@
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { followsCompose } from "@waggle/swarm-state/internal";
 import { mayStillRun } from "./task-predicates.ts";
-import { updateConfigOf } from "./updater/update-progress.ts";
+import { orderOf } from "./updater/workers.ts";
 import { mustStopFirst } from "./volumes/own-data.ts";
 
 /** Whether the old tasks of a replica must stop before its new one starts. */
 export function stopsFirst(view: View, service: Service, tasks: readonly Task[]): boolean {
   return (
-    updateConfigOf(service).order === "stop-first" ||
+    orderOf(view, service, tasks) === "stop-first" ||
     tasks.some((task) => mustStopFirst(view, service, task))
   );
 }

@@ -94,6 +94,7 @@ export function writeStackPlan({
         Subject: outage.subject && escapeControls(outage.subject),
         HoldMs: outage.holdMs,
         NeedsHost: outage.needsHost,
+        IsWorker: outage.isWorker,
       },
     })),
     Hazards: hazards.map(({ code, message }) => ({ Code: code, Message: escapeControls(message) })),

@@ -246,10 +246,13 @@ export class ContainerController implements Controller {
 
   async access({ signal }: StepOptions): Promise<TaskAccess> {
     const { createContainerAccess } = await import("../access/container-access.ts");
-    const { createContainerPorts } = await import("../access/container-ports.ts");
-    const { engine, clock, pauses, processes } = this.#preparation.deps;
-    this.#ports ??= createContainerPorts(processes, () => this.#container);
-    return createContainerAccess({ engine, clock, pauses, name: this.#name, signal }, this.#ports);
+    const { engine, clock, pauses } = this.#preparation.deps;
+    const ports = await this.#openPorts();
+    return createContainerAccess({ engine, clock, pauses, name: this.#name, signal }, ports);
+  }
+
+  async listens(): Promise<boolean> {
+    return (await (await this.#openPorts()).listeners()).some(({ isLocal }) => isLocal !== true);
   }
 
   async usage(options: StepOptions): Promise<UsageReading | undefined> {
@@ -395,6 +398,12 @@ export class ContainerController implements Controller {
     if (cause !== undefined) throw interrupted(cause);
     if (await watch.wasFoundDead(container, signal)) throw interrupted("the Docker Engine");
     return container;
+  }
+
+  async #openPorts(): Promise<PortSource> {
+    const { createContainerPorts } = await import("../access/container-ports.ts");
+    const { processes } = this.#preparation.deps;
+    return (this.#ports ??= createContainerPorts(processes, () => this.#container));
   }
 
   #openWatch(): ContainerWatch {

@@ -109,6 +109,8 @@ export interface StackOutage {
    * is bound to one address, or also has data or a device.
    */
   readonly needsHost?: boolean | undefined;
+  /** For `order`: nobody has chosen it. The service is a single replica that serves nobody. */
+  readonly isWorker?: boolean | undefined;
 }
 
 /** A volume or host path in which a stack keeps data. */

@@ -15,6 +15,7 @@ const KEYS: Readonly<Record<string, string>> = {
 const DERIVED: Readonly<Record<string, string>> = {
   "waggle.folders": "the list of its mounted folders",
   "waggle.empty-folders": "the list of its empty folders",
+  "waggle.inferred-order": "how its update order is chosen",
   "waggle.may-complete": "whether it may exit after a one-time setup",
 };
 

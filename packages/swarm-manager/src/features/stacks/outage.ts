@@ -1,12 +1,13 @@
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { routesOf } from "@waggle/swarm-state/internal";
+import { stopsFirst } from "../../planner/successors.ts";
 import { hostPortsOf } from "../../planner/task-predicates.ts";
 import { updateConfigOf } from "../../planner/updater/update-progress.ts";
-import { mustStopFirst } from "../../planner/volumes/own-data.ts";
+import { infersOrder } from "../../planner/updater/workers.ts";
 import { holdMsOf, isWanted } from "../../rules/routes/hold.ts";
 import type { StackOutage } from "./api.ts";
 
-type Cause = Pick<StackOutage, "cause" | "subject" | "needsHost">;
+type Cause = Pick<StackOutage, "cause" | "subject" | "needsHost" | "isWorker">;
 
 /**
  * Whether the change from `old` to `next`, which replaces these running tasks, leaves the service
@@ -21,11 +22,11 @@ export function outageOf(
   const running = [...view.listBy("task", "running", old.id)].filter(isWanted).length;
   const replicas = mode.type === "replicated" ? mode.replicas : running;
   if (mode.type.endsWith("job") || replicas === 0 || replaced.length === 0) return undefined;
-  const { order, parallelism } = updateConfigOf(next);
+  const { parallelism } = updateConfigOf(next);
   const stopsAll =
     replaced.length >= running &&
     (parallelism === 0 || parallelism >= Math.min(running, replicas)) &&
-    (order === "stop-first" || replaced.every((task) => mustStopFirst(view, next, task)));
+    replaced.every((task) => stopsFirst(view, next, [task]));
   if (old.id === next.id && !stopsAll) return undefined;
   const holds = routesOf(next).flatMap((route) =>
     route.port === undefined ? [] : holdMsOf(route, next),
@@ -52,13 +53,14 @@ function causeOf(service: Service, replaced: readonly Task[]): Cause {
   };
 }
 
-function causeBesidesPorts({ spec }: Service, replaced: readonly Task[]): Cause {
-  const { mounts = [], devices = [] } = spec.task.container;
+function causeBesidesPorts(service: Service, replaced: readonly Task[]): Cause {
+  const { mounts = [], devices = [] } = service.spec.task.container;
   const volume = mounts.find(({ type, source }) => type === "volume" && source !== "");
   if (volume !== undefined) return { cause: "volume", subject: volume.source };
   const path = mounts.find(({ type, readOnly }) => type === "bind" && !readOnly);
   if (path !== undefined) return { cause: "path", subject: path.source };
   const [unnamed] = replaced.flatMap(({ status }) => status.volumes ?? []);
   if (unnamed !== undefined) return { cause: "volume", subject: unnamed.target };
-  return { cause: devices.length > 0 ? "device" : "order" };
+  if (devices.length > 0) return { cause: "device" };
+  return { cause: "order", ...(infersOrder(service) && { isWorker: true }) };
 }

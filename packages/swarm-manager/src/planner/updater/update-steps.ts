@@ -1,12 +1,5 @@
 import { replicaKey, taskStateRank } from "@waggle/swarm-state/internal";
-import type {
-  Service,
-  StopCause,
-  Task,
-  UpdateConfig,
-  UpdateStatus,
-  View,
-} from "@waggle/swarm-state";
+import type { Service, StopCause, Task, UpdateStatus, View } from "@waggle/swarm-state";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { failureOf, originOf } from "../causes.ts";
 import { clusterOfService } from "../clusters/lookup.ts";
@@ -24,6 +17,7 @@ import { prepareRollback } from "./rollback.ts";
 import { settledAtMs, verifiedAtMs } from "./update-progress.ts";
 import type { UpdatedReplica, UpdatePhase } from "./update-progress.ts";
 import { UPDATE_PRIORITIES, UpdateTracker } from "./update-tracker.ts";
+import { orderOf } from "./workers.ts";
 
 /**
  * How long an update with order start-first tries to place a new task beside the old one. If only
@@ -59,13 +53,12 @@ function mergeTasks(
   tracker: UpdateTracker,
   phase: UpdatePhase = tracker.phase,
 ): boolean {
-  const { config } = tracker;
   let isMerging = false;
   for (const { replica, clean } of tracker.mixed(context.view)) {
     if (!context.out.hasBudgetFor(context.service)) return true;
     if (replica.live.length === 0 || (clean.length === 0 && phase !== "paused")) continue;
     const keep = mostAdvanced(clean.length > 0 ? clean : replica.live);
-    const waits = oldTaskStays(context, keep, config);
+    const waits = oldTaskStays(context, keep, replica.tasks);
     if (replica.live.length > 1) isMerging = true;
     for (const task of replica.live) {
       const isClean = clean.includes(task);
@@ -79,7 +72,7 @@ function mergeTasks(
 }
 
 /** Whether the new task is not yet far enough for the old one to stop. */
-function oldTaskStays(context: ServiceContext, task: Task, { order }: UpdateConfig): boolean {
+function oldTaskStays(context: ServiceContext, task: Task, siblings: readonly Task[]): boolean {
   const { state } = task.status;
   const isAhead = (atMs: number): boolean => {
     if (atMs > context.out.nowMs) context.out.wakeAt(atMs, context.service);
@@ -94,6 +87,7 @@ function oldTaskStays(context: ServiceContext, task: Task, { order }: UpdateConf
     if (state === "ready") return isAhead(task.startAfterMs ?? 0);
     return !lacksCapacity(task) || isAhead(placeAtMs);
   }
+  const order = orderOf(context.view, context.service, siblings);
   if (order === "stop-first" || state === "running") return false;
   return !isCrowdedOut(task) || isAhead(placeAtMs);
 }

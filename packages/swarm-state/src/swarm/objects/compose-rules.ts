@@ -21,6 +21,12 @@ export const IMAGE_LABEL = "com.docker.stack.image";
 export const PULL_POLICY_LABEL = "waggle.pull-policy";
 
 /**
+ * The label of a service whose Compose file names neither ports nor an update order. Its value is
+ * the order of the spec, which was only a guess: `TaskStatus.listens` overrides it.
+ */
+export const INFERRED_ORDER_LABEL = "waggle.inferred-order";
+
+/**
  * The label of a service whose Compose file has no `restart`. Its value is `true`. A task that ends
  * by itself with exit code 0 is then not replaced. Agents report a task that was stopped from
  * outside as failed, so a long-running service is still restarted.

@@ -122,6 +122,11 @@ export interface TaskStatus {
   readonly localRestarts?: LocalRestarts | undefined;
   /** The volumes of its container that the spec does not name. Only tasks of stacks report them. */
   readonly volumes?: readonly KeptVolume[] | undefined;
+  /**
+   * Whether it has listened on a TCP port that other tasks can reach. Only single replicas of
+   * Compose services report it, and only on nodes that can see their sockets.
+   */
+  readonly listens?: boolean | undefined;
 }
 
 /** The state that a task should reach. */
@@ -294,6 +299,7 @@ export const taskStatusSchema: Schema<TaskStatus> = record<TaskStatus>({
     }),
   ),
   volumes: optional(keptVolumes),
+  listens: optional(flag),
   // Any string is valid, because a node of a later release may report one that this release does
   // not know.
   reason: optional(shortText as Schema<TaskReason>),
