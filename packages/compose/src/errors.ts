@@ -10,6 +10,11 @@ export interface SourceLocation {
 export interface Notice {
   readonly message: string;
   readonly place?: SourceLocation | undefined;
+  /**
+   * Set if a part of a written value is missing from the model: the value's path, such as
+   * `services.web.command`, or "" if that is not known. `translateProject` refuses such a value.
+   */
+  readonly droppedFrom?: string;
 }
 
 /**

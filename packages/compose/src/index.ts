@@ -29,6 +29,7 @@ export type {
   RestartPolicy,
   UpdateConfig,
 } from "./model/deploy.ts";
+export type { Job, JobSchedule } from "./model/job.ts";
 export type {
   AddressPool,
   ComposeModel,
@@ -50,6 +51,7 @@ export type {
   Mount,
   Port,
   Service,
+  Step,
 } from "./model/service.ts";
 export type { LoadOptions } from "./options.ts";
 export { printModel } from "./print.ts";

@@ -46,6 +46,11 @@ export class LoadContext {
     }
   }
 
+  /** Records that a part of the value at `path` is dropped, however many notices there are. */
+  noticeDropped(message: string, place: SourceLocation, path = ""): void {
+    this.#notices.set(formatNotice({ message, place }), { message, place, droppedFrom: path });
+  }
+
   /**
    * The text of a file that must exist. `place` is where it is named. Lines that match `ignored`
    * may have any encoding. `advice` ends the error about a missing file.

@@ -29,7 +29,7 @@ export interface LoadOptions {
   readonly envFiles?: readonly string[] | undefined;
   /** The active profiles; `*` activates all. Default: `COMPOSE_PROFILES`. */
   readonly profiles?: readonly string[] | undefined;
-  /** The key of a service whose profiles are active too, as for `docker compose run SERVICE`. */
+  /** The key of a service or job whose profiles are active too, as for `docker compose run`. */
   readonly service?: string | undefined;
   /** The file system to read from. Default: the local one. */
   readonly fileSystem?: FileSystem | undefined;

@@ -103,7 +103,7 @@ test("notices name what is ignored or changed, and no value", async () => {
     '5: "yes" is no boolean in YAML 1.2. Write true.',
     "6: services.a.command gets no shell, so all from \"&\" on is dropped. To keep it, write sh -c '…'.",
     "7: services.a.environment.PIN is read as a number, which changes its text. Put it in quotes.",
-    '8: services.a.volumes[0] has the unknown option "r", which is ignored.',
+    '8: services.a.volumes[0] has the unknown option "r". Correct it, or remove it.',
     '9: a word that starts with "!" is a tag of YAML, and is dropped. If it is part of the value, put the value in quotes.',
   ]);
 });

@@ -121,8 +121,8 @@ export async function shipProject(
  * The variables that supply build secrets. No other project variable is passed to `docker`, because
  * one such as `DOCKER_HOST` would change its behaviour.
  */
-function buildSecretVariables({ model: { services, secrets } }: Project): string[] {
-  return Object.values(services)
+function buildSecretVariables({ model: { services, jobs, secrets } }: Project): string[] {
+  return Object.values({ ...services, ...jobs })
     .flatMap(({ build }) => build?.secrets ?? [])
     .flatMap(({ source = "" }) => secrets?.[source]?.environment ?? []);
 }

@@ -71,7 +71,10 @@ function withEmptyFile(options: LoadOptions, file: string): LoadOptions {
 /** What the services get, by paths such as `web.command` and `web.environment.PORT`. */
 function settingsOf({ model, env }: Project): Map<string, unknown> {
   const settings = new Map<string, unknown>();
-  for (const [service, { environment = {}, ...others }] of Object.entries(model.services)) {
+  for (const [service, { environment = {}, ...others }] of Object.entries({
+    ...model.services,
+    ...model.jobs,
+  })) {
     for (const [key, value] of Object.entries(others)) settings.set(`${service}.${key}`, value);
     for (const [name, value] of Object.entries(environment)) {
       settings.set(`${service}.environment.${name}`, value);

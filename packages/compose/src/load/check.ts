@@ -67,11 +67,24 @@ export function checkModel(
   }
 }
 
+/** Throws if a job has the key of a service, in whatever profiles they are. */
+export function checkJobNames(
+  { services = {}, jobs = {} }: { readonly services?: object; readonly jobs?: object },
+  root: Node,
+): void {
+  const key = Object.keys(jobs).find((each) => Object.hasOwn(services, each));
+  if (key === undefined) return;
+  const message = `jobs.${key} has the name of a service. Rename one of them.`;
+  throw new ComposeError("invalid", message, locate(root, ["jobs", key]));
+}
+
 function* findProblems(
   model: ComposeModel,
   inactive: ReadonlyMap<string, Service>,
 ): Generator<Problem> {
-  const services = new Map(Object.entries(model.services));
+  const services = new Map<string, Service>(Object.entries({ ...model.services, ...model.jobs }));
+  const isJob = (name: string): boolean => Object.hasOwn(model.jobs ?? {}, name);
+  const sectionOf = (name: string): string => (isJob(name) ? "jobs" : "services");
   const containers = new Map<string | undefined, string>();
   for (const [name, service] of services) {
     const problems = [
@@ -80,7 +93,14 @@ function* findProblems(
       ...checkUses(service, model),
       ...checkOthers(service, services, inactive),
     ];
-    for (const [path, problem] of problems) yield [["services", name, ...path], problem];
+    for (const [path, problem] of problems) yield [[sectionOf(name), name, ...path], problem];
+    const job = isJob(name) ? undefined : Object.keys(service.depends_on ?? {}).find(isJob);
+    if (job !== undefined) {
+      yield [
+        ["services", name, "depends_on", job],
+        "names a job, which only its triggers start. Instead, move the job to `services`, and wait for it with `condition: service_completed_successfully`.",
+      ];
+    }
     const other = containers.get(service.container_name);
     if (other !== undefined) {
       yield [["services", name, "container_name"], `is also that of the service ${other}.`];
@@ -94,7 +114,8 @@ function* findProblems(
   }
   const cycle = findCycle(services);
   if (cycle !== undefined) {
-    yield [["services", cycle[0] ?? "", "depends_on"], `leads to a cycle: ${cycle.join(" → ")}.`];
+    const [first = ""] = cycle;
+    yield [[sectionOf(first), first, "depends_on"], `leads to a cycle: ${cycle.join(" → ")}.`];
   }
 }
 

@@ -4,7 +4,7 @@ import { ComposeError, type SourceLocation } from "../errors.ts";
 import { checkDepth, type LoadContext } from "../load-context.ts";
 import { isRemote, resolvePath } from "../shapes/paths.ts";
 import { includes, project } from "../shapes/project.ts";
-import { base as baseShape, service as serviceShape } from "../shapes/service.ts";
+import { base as baseShape, job, service as serviceShape } from "../shapes/service.ts";
 import { expand, merge, type FileContext } from "../shapes/shape.ts";
 import { suggest } from "../shapes/suggest.ts";
 import {
@@ -28,7 +28,7 @@ import {
   withEnvFiles,
 } from "./find-files.ts";
 
-const INCLUDED_KEYS = ["services", "networks", "volumes", "secrets", "configs", "models"];
+const INCLUDED_KEYS = ["services", "jobs", "networks", "volumes", "secrets", "configs", "models"];
 
 interface Include {
   readonly path?: readonly string[];
@@ -36,14 +36,21 @@ interface Include {
   readonly project_directory?: string;
 }
 
-/** The services that `extends` can name in one file. */
+/** The sections whose entries may extend another entry of the same section. */
+const EXTENDABLE = {
+  services: { noun: "service", shape: serviceShape },
+  jobs: { noun: "job", shape: job },
+};
+
+/** The services, or the jobs, that `extends` can name in one file. */
 interface BaseServices {
   readonly file: string;
   readonly services: Map<string, Node>;
 }
 
-/** What the services of one project can extend. */
+/** What the services, or the jobs, of one project can extend. */
 interface ExtendsScope {
+  readonly section: keyof typeof EXTENDABLE;
   readonly sources: ProjectInputs;
   readonly files: Map<string, BaseServices>;
 }
@@ -77,7 +84,11 @@ export class ProjectMerger {
     parents: readonly string[] = [],
     place?: SourceLocation,
   ): Promise<Node | undefined> {
-    const scope = { sources, files: new Map<string, BaseServices>() };
+    const scopes = (["services", "jobs"] as const).map((section): ExtendsScope => ({
+      section,
+      sources,
+      files: new Map(),
+    }));
     let root: Node | undefined;
     for (const file of sources.files) {
       if (parents.includes(file)) {
@@ -88,8 +99,8 @@ export class ProjectMerger {
         );
       }
       for (const written of await this.#expand(file, sources, place)) {
-        const included = await this.#include(written, sources, [...parents, file]);
-        const document = await this.#extendAll(included, file, scope);
+        let document = await this.#include(written, sources, [...parents, file]);
+        for (const scope of scopes) document = await this.#extendAll(document, file, scope);
         if (root !== undefined) this.#reading.countTree(root, document.place);
         root = untagged(merge(project, root, document));
       }
@@ -166,13 +177,13 @@ export class ProjectMerger {
   }
 
   async #extendAll(document: Node, file: string, scope: ExtendsScope): Promise<Node> {
-    const services = childOf(document, "services");
+    const services = childOf(document, scope.section);
     if (document.kind !== "mapping" || services?.kind !== "mapping") return document;
     const bases = { file, services: new Map(services.entries) };
     for (const [name, service] of services.entries) {
       if (childOf(service, "extends") !== undefined) await this.#extend(name, bases, scope, []);
     }
-    return withChild(document, "services", { ...services, entries: bases.services });
+    return withChild(document, scope.section, { ...services, entries: bases.services });
   }
 
   /** Replaces a service in `bases` by the result of its `extends`, and returns it. */
@@ -186,16 +197,17 @@ export class ProjectMerger {
     const reference = childOf(service, "extends");
     if (service?.kind !== "mapping" || reference === undefined) return service;
     const { place } = reference;
+    const { noun, shape } = EXTENDABLE[scope.section];
     const link = `${name} in ${bases.file}`;
     if (chain.includes(link)) {
       throw new ComposeError(
         "invalid",
-        `services extend each other: ${[...chain, link].join(" → ")}.`,
+        `${scope.section} extend each other: ${[...chain, link].join(" → ")}.`,
         place,
       );
     }
     checkDepth(chain.length, place);
-    const at = { path: `services.${name}.extends`, reading: this.#reading };
+    const at = { path: `${scope.section}.${name}.extends`, reading: this.#reading };
     const { service: baseName, file } = baseShape.read(reference, at) as {
       service: string;
       file?: string;
@@ -206,13 +218,13 @@ export class ProjectMerger {
         : await this.#readBases(requireLocalPath(file, place), scope, place);
     const base = await this.#extend(baseName, others, scope, [...chain, link]);
     if (base === undefined) {
-      const message = `${at.path} names "${baseName}", which is no service in ${others.file}.${suggest(baseName, others.services.keys())}`;
+      const message = `${at.path} names "${baseName}", which is no ${noun} in ${others.file}.${suggest(baseName, others.services.keys())}`;
       throw new ComposeError("invalid", message, place);
     }
     this.#reading.countTree(base, place);
     const own = { ...withChild(service, "extends", undefined), tag: undefined };
     const merged = {
-      ...merge(serviceShape, untagged(base), own),
+      ...merge(shape, untagged(base), own),
       place: service.place,
       tag: service.tag,
     };
@@ -222,7 +234,7 @@ export class ProjectMerger {
 
   async #readBases(
     file: string,
-    { sources, files }: ExtendsScope,
+    { section, sources, files }: ExtendsScope,
     place: SourceLocation,
   ): Promise<BaseServices> {
     const known = files.get(file);
@@ -235,7 +247,7 @@ export class ProjectMerger {
     )) {
       root = merge(project, root, document);
     }
-    const bases = { file, services: new Map(entriesOf(root, "services")) };
+    const bases = { file, services: new Map(entriesOf(root, section)) };
     files.set(file, bases);
     return bases;
   }

@@ -1,14 +1,17 @@
 // Completes a service with values derived from its other keys, from variables and from files.
 import { join, relative } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import type { Named } from "../model/common.ts";
-import type { Dependency, Service } from "../model/service.ts";
+import type { Dependency, Service, Step } from "../model/service.ts";
 import type { LoadContext } from "../load-context.ts";
+import { HOOK } from "../shapes/hooks.ts";
 import { childOf, locate, type Node } from "../tree.ts";
 import { readEnvFile } from "../variables/env-file.ts";
 import { isStoredFile, lookUp, type ProjectInputs } from "./find-files.ts";
 
 /** A service as parsed, before derived values are added. */
 export interface ParsedService extends Service {
+  readonly pre_start?: readonly (Step & Pick<ParsedService, "env_file">)[];
   readonly env_file?: readonly {
     readonly path: string;
     readonly required?: boolean;
@@ -49,10 +52,33 @@ export async function completeService(
     environment: namedOf(await readEnvironment(written, node, sources, reading)),
     labels: namedOf(await readLabels(written, node, reading)),
     networks: written.networks ?? (joinsDefault ? { default: null } : undefined),
-    pre_start: pre_start?.map((hook) => omitUndefined({ image, ...hook })),
+    pre_start,
     scale,
   };
-  return omitUndefined(service) as Service;
+  const steps: object[] = [];
+  for (const [index, { env_file, ...step }] of (pre_start ?? []).entries()) {
+    const stepNode = childOf(node, "pre_start");
+    const at = (stepNode?.kind === "list" ? stepNode.items[index] : undefined) ?? node;
+    // As in Compose, the `environment` of the service wins over the files of the step.
+    const variables = { env_file, environment: { ...written.environment, ...step.environment } };
+    const environment = env_file && namedOf(await readEnvironment(variables, at, sources, reading));
+    steps.push({
+      ...omitUndefined({ image }),
+      ...withoutInherited(step, service),
+      ...(environment && { environment }),
+    });
+  }
+  return omitUndefined({ ...service, pre_start: pre_start && steps }) as Service;
+}
+
+/** `docker compose config` repeats the keys of a service in its steps, which adds nothing. */
+function withoutInherited(step: Step, service: Named<unknown>): object {
+  return Object.fromEntries(
+    Object.entries(step).filter(
+      ([key, value]) =>
+        key === "entrypoint" || key in HOOK || !isDeepStrictEqual(value, service[key]),
+    ),
+  );
 }
 
 /**
@@ -78,7 +104,7 @@ function impliedDependencies(service: Service): [string, Dependency][] {
 }
 
 async function readEnvironment(
-  service: ParsedService,
+  service: { readonly [Key in "env_file" | "environment"]?: ParsedService[Key] | undefined },
   node: Node,
   sources: ProjectInputs,
   reading: LoadContext,

@@ -12,7 +12,7 @@ import {
 
 /** Sets the paths that depend on several keys, which are known only after merging. */
 export function withDefaultPaths(root: Node, origin: FileContext): Node {
-  const withContexts = changeEach(root, "services", (service) => {
+  const withContext = (service: Mapping): Node => {
     const build = childOf(service, "build");
     if (build?.kind !== "mapping" || build.entries.has("context")) return service;
     return withChild(
@@ -20,7 +20,8 @@ export function withDefaultPaths(root: Node, origin: FileContext): Node {
       "build",
       withChild(build, "context", scalarOf(origin.directory, build.place)),
     );
-  });
+  };
+  const withContexts = changeEach(changeEach(root, "services", withContext), "jobs", withContext);
   return changeEach(withContexts, "volumes", (volume) => {
     const options = childOf(volume, "driver_opts");
     const device = childOf(options, "device");

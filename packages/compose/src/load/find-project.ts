@@ -12,8 +12,8 @@ type Section = "services" | "networks" | "volumes";
 
 /**
  * The name of a project, and the keys that its files declare in each section. The value of a key is
- * its own `name`, if it has one. Services of all profiles are listed. Entries of included files are
- * not.
+ * its own `name`, if it has one. Services and jobs of all profiles are `services`. Entries of
+ * included files are not listed.
  */
 export interface ProjectOutline extends Readonly<
   Record<Section, ReadonlyMap<string, string | undefined>>
@@ -51,7 +51,7 @@ export async function findProject(options: LoadOptions): Promise<ProjectOutline 
   };
   const documents: Node[] = [];
   for (const file of files) documents.push(...(await merger.parse(file)));
-  const keysOf = (section: Section): Map<string, string | undefined> => {
+  const keysOf = (section: Section | "jobs"): Map<string, string | undefined> => {
     const keys = new Map<string, string | undefined>();
     for (const entries of documents.map((document) => childOf(document, section))) {
       for (const [key, entry] of entries?.kind === "mapping" ? entries.entries : []) {
@@ -62,7 +62,7 @@ export async function findProject(options: LoadOptions): Promise<ProjectOutline 
   };
   return {
     name,
-    services: keysOf("services"),
+    services: new Map([...keysOf("services"), ...keysOf("jobs")]),
     networks: keysOf("networks"),
     volumes: keysOf("volumes"),
   };

@@ -2,6 +2,7 @@ import { basename, join } from "node:path";
 import { ComposeError } from "../errors.ts";
 import { nodeFileSystem } from "../file-system.ts";
 import type { Named } from "../model/common.ts";
+import type { Job } from "../model/job.ts";
 import type { ComposeModel, Project, Resource } from "../model/project.ts";
 import { secretsInLabels, secretsInRoutes } from "../model/route-secrets.ts";
 import type { Service } from "../model/service.ts";
@@ -10,15 +11,16 @@ import { LoadContext } from "../load-context.ts";
 import { project as projectShape } from "../shapes/project.ts";
 import { beganWithPwd, childOf, locate, type Node, referencesAt, wasRelative } from "../tree.ts";
 import { substitute } from "../variables/substitute.ts";
-import { checkModel, SECTIONS, resourceReferencesOf } from "./check.ts";
+import { checkJobNames, checkModel, SECTIONS, resourceReferencesOf } from "./check.ts";
 import { ProjectMerger } from "./combine.ts";
 import { completeService, omitUndefined, namedOf, type ParsedService } from "./complete-service.ts";
 import { findSources, nonEmpty, type ProjectInputs } from "./find-files.ts";
 
 /** A project as parsed, before derived values are added. */
-interface ParsedProject extends Omit<ComposeModel, "name" | "services"> {
+interface ParsedProject extends Omit<ComposeModel, "name" | "services" | "jobs"> {
   readonly version?: string;
   readonly services?: Named<ParsedService>;
+  readonly jobs?: Named<ParsedService & Job>;
 }
 
 /**
@@ -45,17 +47,24 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
   const chosen =
     nonEmpty(options.profiles) ??
     (env.get("COMPOSE_PROFILES") ?? "").split(",").map((profile) => profile.trim());
-  const profiles = [...chosen, ...(written.services?.[options.service ?? ""]?.profiles ?? [])];
-  const services: [string, Service][] = [];
+  checkJobNames(written, root);
+  const selected = { ...written.services, ...written.jobs }[options.service ?? ""];
+  const profiles = [...chosen, ...(selected?.profiles ?? [])];
   const inactive = new Map<string, Service>();
-  for (const [key, service] of Object.entries(written.services ?? {})) {
-    const node: Node = childOf(childOf(root, "services"), key) ?? root;
-    if (isActive(service, profiles)) {
-      services.push([key, await completeService(service, node, { ...sources, env }, reading)]);
-    } else inactive.set(key, service);
-  }
+  const activeIn = async (section: "services" | "jobs"): Promise<[string, Service][]> => {
+    const active: [string, Service][] = [];
+    for (const [key, service] of Object.entries<ParsedService>(written[section] ?? {})) {
+      const node: Node = childOf(childOf(root, section), key) ?? root;
+      if (isActive(service, profiles)) {
+        active.push([key, await completeService(service, node, { ...sources, env }, reading)]);
+      } else inactive.set(key, service);
+    }
+    return active;
+  };
+  const services = Object.fromEntries(await activeIn("services"));
+  const jobs = namedOf(await activeIn("jobs")) as Named<Job> | undefined;
   const networks = { default: { name: `${name}_default`, ipam: {} }, ...written.networks };
-  const model = { ...written, name, services: Object.fromEntries(services), networks };
+  const model = { ...written, name, services, jobs, networks } as ComposeModel;
   checkModel(model, inactive, root);
   const used = withUsedEntries(model);
   for (const [key, volume] of Object.entries(written.volumes ?? {})) {
@@ -79,6 +88,7 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
     env: Object.fromEntries([...merger.includedVariables, ...env]),
     overrides: sources.stored.overrides,
     inactiveServices: Object.fromEntries(inactive),
+    selected: options.service,
     notices: reading.notices,
     locate: (path) => locate(root, path),
     wasRelative: (path) => wasRelative(root, path),
@@ -165,15 +175,14 @@ function isActive({ profiles }: Service, active: readonly string[]): boolean {
   );
 }
 
-/** Keeps the top-level entries that a service or its routes use, and gives them their names. */
+/** Keeps the top-level entries that a service, its routes or a job use, and names them. */
 function withUsedEntries(model: ComposeModel): ComposeModel {
+  const users: Service[] = Object.values({ ...model.services, ...model.jobs });
   const used = new Set(
-    Object.values(model.services)
-      .flatMap(resourceReferencesOf)
-      .map(({ section, name }) => `${section}/${name}`),
+    users.flatMap(resourceReferencesOf).map(({ section, name }) => `${section}/${name}`),
   );
-  const inRoutes = new Set(Object.values(model.services).flatMap(secretsInRoutes));
-  const inLabels = new Set(Object.values(model.services).flatMap(secretsInLabels));
+  const inRoutes = new Set(users.flatMap(secretsInRoutes));
+  const inLabels = new Set(users.flatMap(secretsInLabels));
   for (const [key, { name }] of Object.entries<Partial<Resource>>(model.secrets ?? {})) {
     if (inRoutes.has(key) || inLabels.has(name ?? `${model.name}_${key}`)) {
       used.add(`secrets/${key}`);

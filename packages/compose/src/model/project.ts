@@ -1,5 +1,6 @@
 import type { Notice, SourceLocation } from "../errors.ts";
 import type { Extensible, Named } from "./common.ts";
+import type { Job } from "./job.ts";
 import type { Service } from "./service.ts";
 
 /** A project that was read. */
@@ -19,8 +20,10 @@ export interface Project {
   readonly env: Named<string>;
   /** The variables of `storedEnv` to which the shell or a file gives another value. */
   readonly overrides?: readonly VariableOverride[] | undefined;
-  /** The services whose profiles are not active, without defaults and the variables of files. */
+  /** The services and jobs of inactive profiles, without defaults and the variables of files. */
   readonly inactiveServices?: Named<Service> | undefined;
+  /** The `service` of the options: the key of the service or job that a command is to run. */
+  readonly selected?: string | undefined;
   readonly notices: readonly Notice[];
   /**
    * Returns the source location of a model path, such as `["services", "web", "ports", 0]`. For a
@@ -59,12 +62,13 @@ export interface VariableOverride {
 /**
  * A project as `docker compose config --format json` prints it, but with a plain `$` and with all
  * `x-` keys. Short forms are expanded and paths are absolute. Most keys whose value is false, zero
- * or empty are left out. So are the services of inactive profiles, and the networks, volumes,
- * configs, secrets and models that no service uses.
+ * or empty are left out. So are the services and jobs of inactive profiles, and the networks,
+ * volumes, configs, secrets and models that none of them uses.
  */
 export interface ComposeModel extends Extensible {
   readonly name: string;
   readonly services: Named<Service>;
+  readonly jobs?: Named<Job>;
   readonly networks?: Named<Network>;
   readonly volumes?: Named<Volume>;
   readonly secrets?: Named<FileObject>;

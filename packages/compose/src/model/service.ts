@@ -87,7 +87,7 @@ export interface Service extends Extensible {
   readonly platform?: string;
   readonly ports?: readonly Port[];
   readonly post_start?: readonly Hook[];
-  readonly pre_start?: readonly Hook[];
+  readonly pre_start?: readonly Step[];
   readonly pre_stop?: readonly Hook[];
   readonly privileged?: boolean;
   readonly profiles?: readonly string[];
@@ -111,6 +111,7 @@ export interface Service extends Extensible {
   readonly tmpfs?: readonly string[];
   readonly tty?: boolean;
   readonly ulimits?: Named<Ulimit>;
+  readonly umask?: number;
   readonly use_api_socket?: boolean;
   readonly user?: string;
   readonly userns_mode?: string;
@@ -118,6 +119,14 @@ export interface Service extends Extensible {
   readonly volumes?: readonly Mount[];
   readonly volumes_from?: readonly string[];
   readonly working_dir?: string;
+}
+
+/**
+ * A step of `pre_start`. It may also have the other keys that describe a container, which are kept
+ * if they differ from those of its service.
+ */
+export interface Step extends Hook {
+  readonly entrypoint?: readonly string[] | null;
 }
 
 /** What a service waits for. */
@@ -157,6 +166,8 @@ export interface Attachment extends Extensible {
   readonly link_local_ips?: readonly string[];
   readonly mac_address?: string;
   readonly priority?: number;
+  /** Whether the key of the service is one of its names in this network. Default: true. */
+  readonly use_service_name_alias?: boolean;
 }
 
 /** One port of a container. */

@@ -56,7 +56,7 @@ const words: Shape<string[]> = {
     }
     if (split.rest !== "") {
       const message = `${at.path} gets no shell, so all from "${split.rest.charAt(0)}" on is dropped. To keep it, write sh -c '…'.`;
-      at.reading.notice(message, node.place);
+      at.reading.noticeDropped(message, node.place, at.path);
     }
     return split.words;
   },

@@ -6,7 +6,8 @@ import { optionalPath } from "./paths.ts";
 import { invalid, nullable, refined, type Shape } from "./shape.ts";
 import { boolean, oneOf, string } from "./values.ts";
 
-const HOOK: Fields<Shape> = {
+/** The keys of a hook. */
+export const HOOK: Fields<Shape> = {
   command,
   user: string,
   privileged: boolean,
@@ -18,11 +19,6 @@ const hook = struct(HOOK, { required: ["command"] });
 
 /** `post_start` and `pre_stop`. */
 export const hooks: Shape = list(hook);
-
-/** `pre_start`, which runs in containers of its own. */
-export const startHooks: Shape = list(
-  struct({ ...HOOK, image: string, per_replica: boolean }, { defaults: { command: null } }),
-);
 
 const trigger = struct(
   {

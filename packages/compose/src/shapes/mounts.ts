@@ -64,7 +64,8 @@ function parseMount(node: Scalar, at: ValueContext): Node {
       !/^(?:ro|rw|z|Z|nocopy|cached|delegated|consistent)$/.test(option) &&
       !PROPAGATION.test(option)
     ) {
-      at.reading.notice(`${at.path} has the unknown option "${option}", which is ignored.`, place);
+      const message = `${at.path} has the unknown option "${option}". Correct it, or remove it.`;
+      at.reading.noticeDropped(message, place, at.path);
     }
   }
   const last = (pattern: RegExp): string | undefined =>

@@ -2,7 +2,7 @@ import { childOf, fieldsOf, listOf, type Node, scalarOf, textOf, withChild } fro
 import { list, oneOrMore, strings } from "./lists.ts";
 import { type Fields, labels, mapOf, struct } from "./mappings.ts";
 import { optionalPath, path } from "./paths.ts";
-import { service } from "./service.ts";
+import { job, service } from "./service.ts";
 import {
   childContext,
   invalid,
@@ -137,6 +137,7 @@ export const project: Shape<Fields> = struct({
   name: string,
   include: includes,
   services: section(service),
+  jobs: section(job),
   networks: mapOf(network),
   volumes: section(volume),
   secrets: section(fileObject({ file: path, environment: string }, driver)),

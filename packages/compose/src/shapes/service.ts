@@ -2,7 +2,7 @@ import { fieldsOf, listOf, scalarOf, textOf } from "../tree.ts";
 import { build } from "./build.ts";
 import { command } from "./command.ts";
 import { deploy } from "./deploy.ts";
-import { develop, hooks, startHooks } from "./hooks.ts";
+import { develop, HOOK, hooks } from "./hooks.ts";
 import { blockIo, extraHosts, gpus, ulimits } from "./host.ts";
 import { byName, list, names, oneOrMore, set, strings } from "./lists.ts";
 import { type Fields, labels, mapOf, mapOrNameList, struct, variables } from "./mappings.ts";
@@ -18,6 +18,7 @@ import {
   type Shape,
   withShortForm,
 } from "./shape.ts";
+import { triggers } from "./triggers.ts";
 import {
   anyText,
   boolean,
@@ -30,6 +31,7 @@ import {
   string,
   stringOrNumber,
   textFrom,
+  umask,
 } from "./values.ts";
 
 const rounded = integer({ rounded: true });
@@ -72,8 +74,8 @@ const healthcheck = struct({
   disable: boolean,
 });
 
-const logOption = textFrom("a string or a number", "string", "integer", "float", "time", "null");
-const loggingFields = struct({ driver: string, options: mapOf(logOption) });
+const driverOption = textFrom("a string or a number", "string", "integer", "float", "time", "null");
+const loggingFields = struct({ driver: string, options: mapOf(driverOption) });
 
 /** The schema of `logging`. Options are not merged across different drivers. */
 const logging: Shape = {
@@ -96,6 +98,7 @@ const attachment = struct({
   link_local_ips: names,
   mac_address: string,
   priority: rounded,
+  use_service_name_alias: keepEmpty(boolean),
 });
 
 const providerOption = withShortForm(list(anyText), (node) =>
@@ -107,112 +110,137 @@ const pullPolicy = matching(
   "always, never, missing, build, refresh, daily, weekly, or like every_12h",
 );
 
-/** What a service extends. */
+/** What a service or job extends. */
 export const base: Shape<Fields> = withShortForm(
   struct({ service: keepEmpty(string), file: keepEmpty(context) }, { required: ["service"] }),
   (node) => (node.kind === "string" ? fieldsOf({ service: node.text }, node.place) : undefined),
 );
 
+/** The keys that services, jobs and `pre_start` steps have. */
+const CONTAINER: Fields<Shape> = {
+  annotations: labels,
+  blkio_config: blockIo,
+  cap_add: names,
+  cap_drop: names,
+  cgroup: oneOf("host", "private"),
+  cgroup_parent: string,
+  command,
+  configs: configReferences,
+  cpu_count: integer({ min: 0 }),
+  cpu_percent: integer({ min: 0, max: 100 }),
+  cpu_period: rounded,
+  cpu_quota: rounded,
+  cpu_rt_period: rounded,
+  cpu_rt_runtime: rounded,
+  cpu_shares: rounded,
+  cpus: float,
+  cpuset: string,
+  credential_spec: struct({ config: string, file: string, registry: string }),
+  device_cgroup_rules: set(string),
+  devices,
+  dns: oneOrMore(refined(names, (servers) => servers.filter((server) => server !== ""))),
+  dns_opt: names,
+  dns_search: oneOrMore(names),
+  domainname: string,
+  entrypoint: command,
+  env_file: oneOrMore(list(envFile, (item) => textOf(item, "path"))),
+  environment: variables({ inherit: true }),
+  extra_hosts: extraHosts,
+  gpus,
+  group_add: set(stringOrNumber),
+  hostname: string,
+  image: string,
+  init: keepEmpty(boolean),
+  ipc: string,
+  isolation: string,
+  label_file: oneOrMore(list(optionalPath)),
+  labels,
+  logging,
+  mac_address: string,
+  mem_limit: bytes,
+  mem_reservation: bytes,
+  mem_swappiness: bytes,
+  memswap_limit: bytes,
+  models: mapOrNameList(nullable(struct({ endpoint_var: string, model_var: string }), null)),
+  network_mode: string,
+  networks: mapOrNameList(nullable(attachment, null)),
+  oom_kill_disable: boolean,
+  oom_score_adj: integer({ min: -1000, max: 1000 }),
+  pid: nullable(string),
+  pids_limit: rounded,
+  platform: string,
+  privileged: boolean,
+  pull_policy: refined(pullPolicy, (policy) => (policy === "if_not_present" ? "missing" : policy)),
+  pull_refresh_after: refined(string, (_time, { place }, { path, reading }) =>
+    reading.notice(`${path} is ignored, as Compose ignores it.`, place),
+  ),
+  read_only: boolean,
+  runtime: string,
+  secrets: secretReferences,
+  security_opt: set(string),
+  shm_size: bytes,
+  stop_grace_period: duration,
+  stop_signal: string,
+  storage_opt: mapOf(driverOption),
+  sysctls: labels,
+  tmpfs: oneOrMore(names),
+  ulimits,
+  umask,
+  use_api_socket: boolean,
+  user: string,
+  userns_mode: string,
+  uts: string,
+  volumes: mounts,
+  volumes_from: set(string),
+  working_dir: string,
+};
+
+/** The keys that services and jobs have. */
+const WORKLOAD: Fields<Shape> = {
+  ...CONTAINER,
+  build,
+  depends_on: dependsOn,
+  expose: list(stringOrNumber, byName),
+  extends: base,
+  healthcheck,
+  ports,
+  profiles: names,
+  stdin_open: boolean,
+  tty: boolean,
+};
+
+/** A step of `pre_start`. Its false and empty values stay, because they override the service's. */
+const step = struct(
+  {
+    ...Object.fromEntries(Object.entries(CONTAINER).map(([key, shape]) => [key, keepEmpty(shape)])),
+    ...HOOK,
+    image: string,
+    per_replica: boolean,
+  },
+  { defaults: { command: null } },
+);
+
+const defaults = { command: null, entrypoint: null };
+
 /** An entry of `services`. */
 export const service: Shape = struct(
   {
-    annotations: labels,
+    ...WORKLOAD,
     attach: keepEmpty(boolean),
-    blkio_config: blockIo,
-    build,
-    cap_add: names,
-    cap_drop: names,
-    cgroup: oneOf("host", "private"),
-    cgroup_parent: string,
-    command,
-    configs: configReferences,
     container_name: matching(/[a-z\d][\w.-]/i, "a name of at least two letters or digits"),
-    cpu_count: integer({ min: 0 }),
-    cpu_percent: integer({ min: 0, max: 100 }),
-    cpu_period: rounded,
-    cpu_quota: rounded,
-    cpu_rt_period: rounded,
-    cpu_rt_runtime: rounded,
-    cpu_shares: rounded,
-    cpus: float,
-    cpuset: string,
-    credential_spec: struct({ config: string, file: string, registry: string }),
-    depends_on: dependsOn,
     deploy,
     develop,
-    device_cgroup_rules: set(string),
-    devices,
-    dns: oneOrMore(refined(names, (servers) => servers.filter((server) => server !== ""))),
-    dns_opt: names,
-    dns_search: oneOrMore(names),
-    domainname: string,
-    entrypoint: command,
-    env_file: oneOrMore(list(envFile, (item) => textOf(item, "path"))),
-    environment: variables({ inherit: true }),
-    expose: list(stringOrNumber, byName),
-    extends: base,
     external_links: set(string),
-    extra_hosts: extraHosts,
-    gpus,
-    group_add: set(stringOrNumber),
-    healthcheck,
-    hostname: string,
-    image: string,
-    init: keepEmpty(boolean),
-    ipc: string,
-    isolation: string,
-    label_file: oneOrMore(list(optionalPath)),
-    labels,
     links: names,
-    logging,
-    mac_address: string,
-    mem_limit: bytes,
-    mem_reservation: bytes,
-    mem_swappiness: bytes,
-    memswap_limit: bytes,
-    models: mapOrNameList(nullable(struct({ endpoint_var: string, model_var: string }), null)),
-    network_mode: string,
-    networks: mapOrNameList(nullable(attachment, null)),
-    oom_kill_disable: boolean,
-    oom_score_adj: integer({ min: -1000, max: 1000 }),
-    pid: nullable(string),
-    pids_limit: rounded,
-    platform: string,
-    ports,
     post_start: hooks,
-    pre_start: startHooks,
+    pre_start: list(step),
     pre_stop: hooks,
-    privileged: boolean,
-    profiles: names,
     provider: struct({ type: string, options: mapOf(providerOption) }, { required: ["type"] }),
-    pull_policy: refined(pullPolicy, (policy) =>
-      policy === "if_not_present" ? "missing" : policy,
-    ),
-    pull_refresh_after: refined(string, (_time, { place }, { path, reading }) =>
-      reading.notice(`${path} is ignored, as Compose ignores it.`, place),
-    ),
-    read_only: boolean,
     restart: string,
-    runtime: string,
     scale: keepEmpty(integer({ min: 0 })),
-    secrets: secretReferences,
-    security_opt: set(string),
-    shm_size: bytes,
-    stdin_open: boolean,
-    stop_grace_period: duration,
-    stop_signal: string,
-    storage_opt: mapOf(stringOrNumber),
-    sysctls: labels,
-    tmpfs: oneOrMore(names),
-    tty: boolean,
-    ulimits,
-    use_api_socket: boolean,
-    user: string,
-    userns_mode: string,
-    uts: string,
-    volumes: mounts,
-    volumes_from: set(string),
-    working_dir: string,
   },
-  { defaults: { command: null, entrypoint: null } },
+  { defaults },
 );
+
+/** An entry of `jobs`. */
+export const job: Shape = struct({ ...WORKLOAD, triggers }, { required: ["triggers"], defaults });

@@ -1,13 +1,14 @@
 // The shapes of single values.
 import { isScalar, type Node, type Scalar } from "../tree.ts";
 import { formatDuration, parseBytes, parseDuration } from "../units.ts";
-import { timeInJson } from "../yaml/scalars.ts";
+import { readPlain, timeInJson } from "../yaml/scalars.ts";
 import {
   type ValueContext,
   describeKind,
   expected,
   invalid,
   keepEmpty,
+  nullable,
   refined,
   type Shape,
 } from "./shape.ts";
@@ -144,10 +145,10 @@ export const float: Shape<number> = refined(numeric, ({ text }, node, at) => {
 function sizeOf(shape: Shape<Scalar>): Shape<string> {
   const size = refined(shape, ({ kind, text }, node, at) => {
     if (kind === "integer") return text;
-    if (kind === "float") {
-      at.reading.notice(`${at.path} is ignored. Write a whole number, or add a unit.`, node.place);
+    if (kind === "float" && !Number.isSafeInteger(Number(text))) {
+      throw invalid(node, at, `must be a whole number of bytes, or have a unit, such as ${text}g.`);
     }
-    const value = kind === "float" ? 0 : parseBytes(text);
+    const value = kind === "float" ? Number(text) : parseBytes(text);
     if (value === undefined) {
       throw invalid(node, at, `must be a size such as 512m or 2g, not "${text}".`);
     }
@@ -184,6 +185,15 @@ export const fileMode: Shape<string> = refined(
     }
     return `0${parseInt(text, kind === "string" ? 8 : 10).toString(8)}`;
   },
+);
+
+/** A umask. Quotes make no difference: `077` is octal, and `77` is decimal. */
+export const umask: Shape = nullable(
+  keepEmpty(
+    refined(scalar("a mask such as 0077", "string", "integer"), ({ text }, node, at) =>
+      integer({ min: 0, max: 2 ** 32 - 1 }).read({ ...node, ...readPlain(text) }, at),
+    ),
+  ),
 );
 
 /** The value of an `x-` key, as JSON would have it. */

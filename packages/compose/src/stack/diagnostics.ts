@@ -1,6 +1,7 @@
 import { ComposeError, formatNotice, type Notice } from "../errors.ts";
 import type { Project } from "../model/project.ts";
 import type { Path } from "../tree.ts";
+import { writtenPath } from "./jobs.ts";
 
 interface Findings {
   readonly notices: Map<string, Notice>;
@@ -39,6 +40,11 @@ export class Diagnostics {
     this.#add(this.#findings.refusals, text);
   }
 
+  /** Refuses what a notice of the loader describes. */
+  refuseNotice(notice: Notice): void {
+    this.#findings.refusals.set(formatNotice(notice), notice);
+  }
+
   /**
    * Returns the notices of the whole project.
    * @throws ComposeError `unsupported`, with a line for each refusal.
@@ -52,7 +58,9 @@ export class Diagnostics {
 
   /** Adds this part's key path and source location to a message. */
   describe(text: string): Notice {
-    const keys = this.path.filter((step) => typeof step === "string").join(".");
+    const keys = writtenPath(this.#project.model, this.path)
+      .filter((step) => typeof step === "string")
+      .join(".");
     return { message: `${keys}: ${text}.`, place: this.#project.locate(this.path) };
   }
 

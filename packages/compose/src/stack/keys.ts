@@ -1,10 +1,10 @@
 // How each Compose key is translated. The types require a row for every key of the model, and the
 // manual shows the same rows.
 import type { Build } from "../model/build.ts";
-import type { FileReference, Hook } from "../model/common.ts";
+import type { FileReference } from "../model/common.ts";
 import type { Deploy, Resources } from "../model/deploy.ts";
 import type { AddressPool, ComposeModel, FileObject, Network, Volume } from "../model/project.ts";
-import type { Attachment, BindOptions, Mount, Port, Service } from "../model/service.ts";
+import type { Attachment, BindOptions, Mount, Port, Service, Step } from "../model/service.ts";
 
 /** The treatment of a key. */
 export interface KeyRule {
@@ -118,6 +118,7 @@ const DEPLOY: Rows<Deploy> = {
 
 const ATTACHMENT: Rows<Attachment> = {
   aliases: SAME,
+  use_service_name_alias: SAME,
   driver_opts: CONTAINERS,
   gw_priority: ROUTE,
   priority: ROUTE,
@@ -159,8 +160,9 @@ const MOUNT: Rows<Mount> = {
   consistency: LOCAL,
 };
 
-const STEP: Rows<Hook> = {
+const STEP: Rows<Step> = {
   command: SAME,
+  entrypoint: SAME,
   image: SAME,
   user: SAME,
   working_dir: SAME,
@@ -263,6 +265,7 @@ const SERVICE: Rows<Service> = {
   tmpfs: SAME,
   tty: CONTAINERS,
   ulimits: SAME,
+  umask: refused("run `umask` in the entry point, before the program", 0o022),
   use_api_socket: refused("mount `/var/run/docker.sock`"),
   user: SAME,
   userns_mode: ENGINE,
@@ -320,6 +323,7 @@ const FILE: Rows<FileObject> = {
 export const KEYS: Rows<ComposeModel> = {
   name: supported("the name of the stack"),
   services: { ...SAME, each: SERVICE },
+  jobs: supported("[scheduled jobs, or commands for `once`](SCHEDULES.md#the-top-level-jobs)"),
   networks: { ...supported("overlay networks"), each: NETWORK },
   volumes: { ...supported("see [Mounts](#mounts)"), each: VOLUME },
   secrets: { ...SAME, each: FILE },

@@ -85,14 +85,14 @@ export function attachmentsOf(context: ServiceContext): NonNullable<TaskSpecJson
       .notice("is empty, so the service is in no network. Remove it, or give it a value");
   }
   const names = [
-    key,
     ...(containerName === undefined ? [] : [containerName]),
     ...(links.get(key) ?? []),
   ];
   return sortedEntries(service.networks).map(([networkKey, attachment]) => {
     const Target = nameOf(project.model.networks?.[networkKey] ?? { name: networkKey, ipam: {} });
     if (BUILT_IN.has(Target)) return { Target };
-    const Aliases = [...new Set([...(attachment?.aliases ?? []), ...names])];
+    const own = attachment?.use_service_name_alias === false ? [] : [key];
+    const Aliases = [...new Set([...(attachment?.aliases ?? []), ...own, ...names])];
     for (const alias of Aliases.filter((name) => !/^[\w-]{1,63}(?:\.[\w-]{1,63})*$/.test(name))) {
       report
         .at("networks", networkKey)

@@ -39,7 +39,8 @@ export function scheduleLabelsOf({
   report,
 }: ServiceContext): Record<string, string> {
   for (const key of Object.keys(service.depends_on ?? {})) {
-    if (hasSchedule(project.model.services[key])) {
+    // `checkJobs` refuses a dependency on an entry of `jobs`.
+    if (hasSchedule(project.model.services[key]) && project.model.jobs?.[key] === undefined) {
       report
         .at("depends_on", key)
         .refuse(

@@ -4,7 +4,7 @@ import type {
   StackServiceJson,
   TaskSpecJson,
 } from "@waggle/client";
-import type { Hook } from "../model/common.ts";
+import type { Step } from "../model/service.ts";
 import { acceptedRiskLabelsOf } from "./accepted-risks.ts";
 import { clusterLabelsOf } from "./cluster.ts";
 import { translateContainer, variablesOf } from "./container.ts";
@@ -111,7 +111,7 @@ function dependenciesOf({ project: { model }, service }: ServiceContext): StackD
  * Translates a `pre_start` step. It shares its service's files and networks, but not its network
  * aliases.
  */
-function stepOf(context: ServiceContext, task: TaskSpecJson, step: Hook): TaskSpecJson {
+function stepOf(context: ServiceContext, task: TaskSpecJson, step: Step): TaskSpecJson {
   const { ContainerSpec: container } = task;
   const Image =
     step.image === undefined
@@ -124,7 +124,10 @@ function stepOf(context: ServiceContext, task: TaskSpecJson, step: Hook): TaskSp
       ...container,
       Image,
       Bundle,
-      Command: undefined,
+      Command:
+        step.entrypoint?.length === 0 && Image !== "process"
+          ? [""]
+          : (step.entrypoint ?? undefined),
       Args: step.command ?? undefined,
       Hostname: undefined,
       Env: variablesOf(context, step.environment),

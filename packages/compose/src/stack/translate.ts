@@ -3,12 +3,14 @@ import type { ComposeModel, Project } from "../model/project.ts";
 import { noticeStoppingBackupTools } from "./backup-tools.ts";
 import { checkKeys } from "./check-keys.ts";
 import type { StackContext } from "./context.ts";
+import { refuseDroppedText, refuseKeysOfSteps } from "./dropped.ts";
 import { StackFiles } from "./files.ts";
 import { ProjectFolders } from "./folders/folders.ts";
 import { MountHistory } from "./folders/history.ts";
 import { withPwdMounts } from "./folders/pwd-mounts.ts";
 import { buildersOf } from "./images.ts";
 import { noticeSharedIngress } from "./isolation.ts";
+import { checkJobs, withJobsAsServices } from "./jobs.ts";
 import { KEYS } from "./keys.ts";
 import { acceptedRisksOf } from "./accepted-risks.ts";
 import { NAME_LENGTH_MAX } from "./limits.ts";
@@ -31,14 +33,18 @@ import { withInheritedMounts } from "./volumes-from.ts";
  * @throws ComposeError `unsupported`, with a line for each key that a stack does not support.
  */
 export async function translateProject(
-  given: Project,
+  loaded: Project,
   deployed?: DeployedResources,
 ): Promise<Translation> {
+  const given = withJobsAsServices(loaded);
   const root = new Diagnostics(withInheritedMounts(given));
   const history = new MountHistory(given, deployed);
   const project = withInheritedMounts(await withPwdMounts(given, history, root));
   const { model } = project;
   checkKeys(model, KEYS, root);
+  checkJobs(model, root);
+  refuseDroppedText(project, root);
+  refuseKeysOfSteps(project, root);
   if (validName(model.name, NAME_LENGTH_MAX) !== model.name) {
     root
       .at("name")

@@ -66,7 +66,7 @@ class Converter {
     } else node = readScalar(source, place);
     if (source.tag?.startsWith("!") === true) {
       node = { ...node, tag: TAGS[source.tag] };
-      if (node.tag === undefined) this.#reading.notice(UNKNOWN_TAG, place);
+      if (node.tag === undefined) this.#reading.noticeDropped(UNKNOWN_TAG, place);
     }
     if (source.anchor !== undefined) this.#anchors.set(source.anchor, node);
     return node;

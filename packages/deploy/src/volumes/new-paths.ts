@@ -18,7 +18,7 @@ export async function chooseNewPaths(
   { model }: Project,
   { NewPaths: paths = [], Data: data = [] }: StackPlanJson,
 ): Promise<string[]> {
-  const required = Object.values(model.services)
+  const required = Object.values({ ...model.services, ...model.jobs })
     .flatMap(({ volumes = [] }) => volumes)
     .filter(({ bind }) => bind?.create_host_path === false)
     .map(({ source = "" }) => posix.resolve("/", source));

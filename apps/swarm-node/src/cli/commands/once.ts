@@ -109,7 +109,7 @@ async function findService(
   const options = { ...(await loadOptions(command, io)), service: key };
   const project = await readProject(options, (stack) => client.variables.values(stack));
   io.err(renderOverrides(project));
-  if (!Object.hasOwn(project.model.services, key)) {
+  if (!Object.hasOwn({ ...project.model.services, ...project.model.jobs }, key)) {
     throw new Error(
       `the project ${project.model.name} has no service ${key}, and none of this name is deployed.`,
     );
@@ -122,8 +122,9 @@ async function findService(
   const Service = serviceName(project.model.name, key);
   if (await isCancelledJob(client, project.model.name, Service)) return { Service };
   // `deploy` prints the notices of the other services.
+  const path = `${Object.hasOwn(project.model.services, key) ? "services" : "jobs"}.${key}.`;
   // eslint-disable-next-line waggle/codes -- This searches for a key of the Compose file, not for our words.
-  const isOwn = ({ message }: Notice): boolean => message.includes(`services.${key}.`);
+  const isOwn = ({ message }: Notice): boolean => message.includes(path);
   const Stack = await withProgress(project.model.name, { ...io, out: io.err }, (print) =>
     shipService(client, project, Service, {
       env: io.env,
