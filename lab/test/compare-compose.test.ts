@@ -15,6 +15,8 @@ const NOT_COMPARED = {
   "Compose refuses them, or has no effect to compare":
     /\.(template_driver|generic_resources|reservations\.pids)$|^(secrets|configs)\.\*\.external$|^secrets\.\*\.content$/,
   "the probe describes process 1, which would be that of the machine": /\.pid$/,
+  "Compose 5.5, the newest of conda-forge, lacks them":
+    /^jobs$|\.(use_service_name_alias|pre_start\.entrypoint)$/,
   "the loader applies it": /\.profiles$/,
 };
 
