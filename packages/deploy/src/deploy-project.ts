@@ -17,6 +17,7 @@ import type { DeployOptions } from "./options.ts";
 import { readRevisionSource } from "./revision-source.ts";
 import { warnOfSecretsInConfigs, warnOfSecretsInSources } from "./secret-files/warn.ts";
 import { shipSources } from "./ship.ts";
+import { requireSharedVolumes } from "./volumes-from.ts";
 import { VolumeSeeder, type TranslatedProject } from "./volumes/volume-seeder.ts";
 
 /**
@@ -109,10 +110,16 @@ export async function shipProject(
     secrets: project.model.secrets,
     onRegistryAuth: (image, auth) => images.logins.set(image, auth),
     onPlatforms: (image, platforms) => images.platforms.set(image, platforms),
+    onConfig: (image, config) => images.configs.set(image, config),
   };
   // If the manager dies, the next one of the context gets the layers that it lacks.
   const ship = () => shipSources(sources, shipping, images);
   const spec = toSpec(await repeatWhileDown(deployment, ship));
+  await requireSharedVolumes(deployment, project.translation.volumesFrom, {
+    spec,
+    running: running.map(({ Spec }) => Spec),
+    images,
+  });
   warnOfSecretsInConfigs(deployment, spec);
   return { ...spec, Services: spec.Services.map((service) => withImageDetails(service, images)) };
 }

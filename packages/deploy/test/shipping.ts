@@ -57,7 +57,7 @@ export async function createLaptop(client: Client, env: Readonly<Record<string, 
           : "",
       )
       .join("");
-  return { home, events, notices, ship, shipAll };
+  return { home, deployment, events, notices, ship, shipAll };
 }
 
 /** A manager with a store in memory, and one node. `request` answers its other routes. */

@@ -16,10 +16,10 @@ const STOPS_BY_DEFAULT: readonly (readonly [label: RegExp, exception: string])[]
 ];
 
 /**
- * Warns about backup tools that stop containers through the Engine: they would copy the files while
+ * Refuses the labels of backup tools that stop containers through the Engine: they would copy the files while
  * the replacement task writes to them.
  */
-export function noticeStoppingBackupTools({ labels = {} }: Service, report: Diagnostics): void {
+export function refuseStoppingBackupTools({ labels = {} }: Service, report: Diagnostics): void {
   const names = Object.keys(labels).filter((name) => labels[name] !== "false");
   const stopsByDefault = (name: string): boolean =>
     STOPS_BY_DEFAULT.some(
@@ -29,8 +29,8 @@ export function noticeStoppingBackupTools({ labels = {} }: Service, report: Diag
   if (label === undefined) return;
   report
     .at("labels", label)
-    .notice(
-      "a backup tool cannot keep this container stopped. Waggle starts the service again within seconds, so the tool may copy files while they change. " +
-        "Use `swarm-node backup FILE --all --key-file KEY_FILE` or `swarm-node volume export VOLUME -o FILE`, which copy the files of one instant",
+    .refuse(
+      "a backup tool cannot keep this container stopped. Waggle starts the service again within seconds, so the tool would copy files while they change. " +
+        "Remove the label, and use `swarm-node backup FILE --all --key-file KEY_FILE` or `swarm-node volume export VOLUME -o FILE`, which copy the files of one instant",
     );
 }

@@ -4,7 +4,8 @@ import type { Path } from "../tree.ts";
 import { writtenPath } from "./jobs.ts";
 
 interface Findings {
-  readonly notices: Map<string, Notice>;
+  /** For each text, the parts that it is about. */
+  readonly notices: Map<string, Map<string, Notice>>;
   readonly refusals: Map<string, Notice>;
 }
 
@@ -32,12 +33,17 @@ export class Diagnostics {
     return new Diagnostics(this.#project, [...this.path, ...steps], this.#findings);
   }
 
+  /** Records information after which no harm follows. Parts with the same text share one notice. */
   notice(text: string): void {
-    this.#add(this.#findings.notices, text);
+    const keys = this.#keys();
+    const parts = this.#findings.notices.getOrInsert(text, new Map());
+    parts.getOrInsert(keys, { message: keys, place: this.#project.locate(this.path) });
   }
 
+  /** Records an error once. Port ranges and `pre_start` steps would otherwise repeat it. */
   refuse(text: string): void {
-    this.#add(this.#findings.refusals, text);
+    const refusal = this.describe(text);
+    this.#findings.refusals.set(formatNotice(refusal), refusal);
   }
 
   /** Refuses what a notice of the loader describes. */
@@ -50,29 +56,37 @@ export class Diagnostics {
    * @throws ComposeError `unsupported`, with a line for each refusal.
    */
   finish(): Notice[] {
-    const [first, ...others] = inOrder(this.#findings.refusals);
-    if (first === undefined) return inOrder(this.#findings.notices);
+    const [first, ...others] = inOrder(this.#findings.refusals.values());
+    if (first === undefined) {
+      return inOrder(this.#findings.notices.entries().map(([text, parts]) => merged(text, parts)));
+    }
     const lines = [first.message, ...others.map((other) => formatNotice(other))];
     throw new ComposeError("unsupported", lines.join("\n"), first.place);
   }
 
   /** Adds this part's key path and source location to a message. */
   describe(text: string): Notice {
-    const keys = writtenPath(this.#project.model, this.path)
-      .filter((step) => typeof step === "string")
-      .join(".");
-    return { message: `${keys}: ${text}.`, place: this.#project.locate(this.path) };
+    return { message: `${this.#keys()}: ${text}.`, place: this.#project.locate(this.path) };
   }
 
-  /** Records a message once. Port ranges and `pre_start` steps would otherwise repeat it. */
-  #add(found: Map<string, Notice>, text: string): void {
-    const notice = this.describe(text);
-    found.set(formatNotice(notice), notice);
+  #keys(): string {
+    return writtenPath(this.#project.model, this.path)
+      .filter((step) => typeof step === "string")
+      .join(".");
   }
 }
 
-function inOrder(found: ReadonlyMap<string, Notice>): Notice[] {
-  return [...found.values()].sort(
+/** One notice that names all parts, at the line of the first. */
+function merged(text: string, parts: ReadonlyMap<string, Notice>): Notice {
+  const all = inOrder(parts.values());
+  return {
+    message: `${all.map(({ message }) => message).join(", ")}: ${text}.`,
+    place: all[0]?.place,
+  };
+}
+
+function inOrder(found: Iterable<Notice>): Notice[] {
+  return [...found].sort(
     ({ place: a }, { place: b }) =>
       (a?.file ?? "").localeCompare(b?.file ?? "") || (a?.line ?? 0) - (b?.line ?? 0),
   );

@@ -1,3 +1,9 @@
 export { serviceName } from "./text.ts";
 export { translateProject } from "./translate.ts";
-export type { DeployedResources, FolderVolume, Source, Translation } from "./translation.ts";
+export type {
+  DeployedResources,
+  FolderVolume,
+  Source,
+  Translation,
+  VolumesFrom,
+} from "./translation.ts";

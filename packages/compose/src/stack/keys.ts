@@ -45,8 +45,8 @@ const ALIAS = supported("a further name of the service");
 const READ = supported("applied when the project is read");
 const TUNING = notice("tasks have only limits of processors, memory and processes");
 const LOCAL = supported("ignored: only Compose on your machine uses it");
-const ENGINE = notice("the node's Engine decides");
-const ROUTE = notice("the swarm chooses a task's interfaces and routes");
+const REAL_TIME = refused("remove it: tasks get no budget of real-time scheduling", 0);
+const ROUTE = refused("remove it: the swarm chooses a task's interfaces and routes", 0);
 const WINDOWS = refused("remove it: only Windows has it", "default");
 const ADDRESS = refused("remove it, and use the service's name: each task gets a new address");
 const GPU = refused("reserve `deploy.resources.reservations.generic_resources`, or use `devices`");
@@ -121,7 +121,7 @@ const ATTACHMENT: Rows<Attachment> = {
   use_service_name_alias: SAME,
   driver_opts: CONTAINERS,
   gw_priority: ROUTE,
-  priority: ROUTE,
+  priority: notice("a task joins all its networks before it starts"),
   interface_name: ROUTE,
   ipv4_address: ADDRESS,
   ipv6_address: ADDRESS,
@@ -168,7 +168,9 @@ const STEP: Rows<Step> = {
   working_dir: SAME,
   environment: SAME,
   privileged: CONTAINERS,
-  per_replica: notice("the step runs once for all replicas"),
+  per_replica: refused(
+    "run the command in the image's entry point, or remove it to run the step once for all replicas",
+  ),
 };
 
 const SERVICE: Rows<Service> = {
@@ -182,7 +184,7 @@ const SERVICE: Rows<Service> = {
   cap_add: SAME,
   cap_drop: SAME,
   cgroup: refused("remove it, or mount the node's `/sys/fs/cgroup`", "private"),
-  cgroup_parent: ENGINE,
+  cgroup_parent: refused("set its limits in `deploy.resources`, and remove it"),
   command: SAME,
   configs: SAME,
   container_name: ALIAS,
@@ -190,8 +192,8 @@ const SERVICE: Rows<Service> = {
   cpu_percent: TUNING,
   cpu_period: LIMIT,
   cpu_quota: LIMIT,
-  cpu_rt_period: TUNING,
-  cpu_rt_runtime: TUNING,
+  cpu_rt_period: REAL_TIME,
+  cpu_rt_runtime: REAL_TIME,
   cpu_shares: TUNING,
   cpus: LIMIT,
   cpuset: TUNING,
@@ -204,11 +206,11 @@ const SERVICE: Rows<Service> = {
   dns: SAME,
   dns_opt: SAME,
   dns_search: SAME,
-  domainname: notice("write the whole name in `hostname`"),
+  domainname: refused("write the whole name in `hostname`"),
   entrypoint: SAME,
   environment: SAME,
   expose: supported("declares the ports of a process; containers need none"),
-  external_links: notice("share an external network with that service, and give it an alias there"),
+  external_links: supported("a name resolves in a shared network; an alias is refused"),
   extra_hosts: SAME,
   gpus: GPU,
   group_add: SAME,
@@ -260,7 +262,7 @@ const SERVICE: Rows<Service> = {
   stdin_open: CONTAINERS,
   stop_grace_period: SAME,
   stop_signal: SAME,
-  storage_opt: ENGINE,
+  storage_opt: refused("set it in `storage-opts` of the nodes' Engines, and remove it"),
   sysctls: CONTAINERS,
   tmpfs: SAME,
   tty: CONTAINERS,
@@ -268,10 +270,12 @@ const SERVICE: Rows<Service> = {
   umask: refused("run `umask` in the entry point, before the program", 0o022),
   use_api_socket: refused("mount `/var/run/docker.sock`"),
   user: SAME,
-  userns_mode: ENGINE,
+  userns_mode: notice("the node's Engine decides"),
   uts: refused('write `hostname: "{{.Node.Hostname}}"`'),
   volumes: { ...supported("see [Mounts](#mounts)"), keys: MOUNT },
-  volumes_from: supported("the `volumes` of that service; anonymous ones are refused"),
+  volumes_from: supported(
+    "the `volumes` of that service; refused if it has an anonymous one, or a `VOLUME` of its image",
+  ),
   working_dir: SAME,
 };
 
@@ -297,7 +301,9 @@ const NETWORK: Rows<Network> = {
     "bridge",
     "overlay",
   ),
-  driver_opts: supported("`encrypted` and the MTU; others get a notice"),
+  driver_opts: supported(
+    "`encrypted` and the MTU; those that restrict or redirect traffic are refused, and others get a notice",
+  ),
   ipam: { ...SAME, keys: IPAM },
   internal: SAME,
   attachable: SAME,

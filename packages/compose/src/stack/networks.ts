@@ -9,6 +9,23 @@ import { sortedEntries, STACK_LABEL, validName } from "./text.ts";
 
 const OPTIONS = new Set(["encrypted", "com.docker.network.driver.mtu"]);
 
+const BRIDGE_OPTION = /^com\.docker\.network\.(?:bridge\.)?/;
+
+/** The options of a bridge that decide who reaches whom, as `NAME=VALUE`, and their advice. */
+const TRAFFIC_OPTIONS: readonly (readonly [option: RegExp, advice: string])[] = [
+  [/^host_binding_ipv4=/, "write the address in each port, such as 127.0.0.1:8080:80"],
+  [/^enable_icc=(?:false|f|0)$/i, "give each service a network of its own"],
+  [
+    /^(?:enable_ip_masquerade=(?:false|f|0)|inhibit_ipv4=(?:true|t|1)|gateway_mode_ipv[46]=isolated)$/i,
+    "write `internal: true` to keep the services from other networks",
+  ],
+  [
+    /^gateway_mode_ipv[46]=(?!nat$)|^trusted_host_interfaces=/,
+    "publish the ports that clients need",
+  ],
+  [/^host_ipv[46]=/, "choose the source address in the routes of the nodes"],
+];
+
 /** The networks that each Engine has. */
 const BUILT_IN = new Set(["host", "bridge", "none"]);
 
@@ -29,15 +46,12 @@ export function networksOf(
 
 function networkOf(stack: string, network: Network, report: Diagnostics): NetworkSpecJson {
   const options = Object.entries(network.driver_opts ?? {});
-  for (const [option] of options.filter(([name]) => !OPTIONS.has(name))) {
-    // The option limits all ports to one address.
-    if (option.endsWith(".host_binding_ipv4")) {
-      report
-        .at("driver_opts", option)
-        .refuse(
-          "not supported. Remove it, and write the address in each port, such as 127.0.0.1:8080:80",
-        );
-    } else report.at("driver_opts", option).notice("has no effect on an overlay network");
+  for (const [option, value] of options.filter(([name]) => !OPTIONS.has(name))) {
+    const setting = `${option.replace(BRIDGE_OPTION, "")}=${value}`;
+    const [, advice] = TRAFFIC_OPTIONS.find(([pattern]) => pattern.test(setting)) ?? [];
+    const at = report.at("driver_opts", option);
+    if (advice === undefined) at.notice("has no effect on an overlay network");
+    else at.refuse(`not supported. Remove it, and ${advice}`);
   }
   if (network.enable_ipv4 === false) {
     report.at("enable_ipv4").refuse("every network has IPv4. Remove it");
@@ -69,6 +83,15 @@ function nameOf({ name, external: isExternal }: Network): string {
 export function attachmentsOf(context: ServiceContext): NonNullable<TaskSpecJson["Networks"]> {
   const { project, service, key, links, report, isProcess } = context;
   const { network_mode: mode, container_name: containerName } = service;
+  for (const [index, link] of (service.external_links ?? []).entries()) {
+    const [name, alias = name] = link.split(":");
+    if (alias === name) continue;
+    report
+      .at("external_links", index)
+      .refuse(
+        `the alias ${alias} would not resolve. Remove it, and give ${name} that alias in a network that both share`,
+      );
+  }
   if (mode !== undefined) {
     if (!BUILT_IN.has(mode)) {
       report
@@ -82,7 +105,7 @@ export function attachmentsOf(context: ServiceContext): NonNullable<TaskSpecJson
   if (service.networks === undefined) {
     report
       .at("network_mode")
-      .notice("is empty, so the service is in no network. Remove it, or give it a value");
+      .refuse("is empty, so the service would be in no network. Remove it, or write `none`");
   }
   const names = [
     ...(containerName === undefined ? [] : [containerName]),

@@ -51,7 +51,8 @@ function hasOnlyInternalNetworks({ project: { model }, service }: ServiceContext
   );
 }
 
-function portOf({ service, isProcess }: ServiceContext, port: Port, report: Diagnostics): PortJson {
+function portOf(context: ServiceContext, port: Port, report: Diagnostics): PortJson {
+  const { service, isProcess } = context;
   const { name: Name, target: TargetPort, published = "0", host_ip: HostIP } = port;
   const Protocol =
     requireOneOf(port.protocol?.toLowerCase(), ["tcp", "udp", "sctp"], report.at("protocol")) ??
@@ -61,19 +62,22 @@ function portOf({ service, isProcess }: ServiceContext, port: Port, report: Diag
   if (first === "" || Number(first) > 65_535) {
     report.refuse(`${published} is not a port. Write a number up to 65535`);
   }
-  if (last !== undefined) {
-    report.notice(`of the range ${published}, the service gets port ${first}`);
-  }
   // The load balancers listen on all addresses, of IPv4 and IPv6, and reach only tasks in overlay
   // networks.
   const needsNode =
     HostIP !== undefined || Protocol === "sctp" || service.network_mode === "bridge";
-  if (needsNode && mode !== "host") {
+  const PublishMode = needsNode || mode === "host" ? "host" : "ingress";
+  const isNew = !context.folders.history
+    .portsOf(context.name)
+    .some((old) => (old.PublishedPort ?? 0) === Number(first) && old.PublishMode === PublishMode);
+  if (isNew && last !== undefined) {
+    report.notice(`of the range ${published}, the service gets port ${first}`);
+  }
+  if (isNew && needsNode && mode !== "host") {
     report.notice(
       `opens only on the nodes of the tasks${HostIP === undefined ? "" : `, at ${HostIP}`}, so each node runs at most one`,
     );
   }
-  const PublishMode = needsNode || mode === "host" ? "host" : "ingress";
   if (isProcess && HostIP !== undefined) {
     report
       .at("host_ip")

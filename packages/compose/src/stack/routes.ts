@@ -12,10 +12,10 @@ import { KEYS, labelValueOf, SECRET, TASK_KEYS, unknownKey } from "./route-keys.
 export async function translateRoutes(context: ServiceContext): Promise<Record<string, string>> {
   const { project, service, files, report } = context;
   if (service["x-route"] !== undefined) {
-    report.at("x-route").notice("has no effect: write `x-routes`");
+    report.at("x-route").refuse("has no effect: write `x-routes`");
   }
   if (service.deploy?.["x-routes"] !== undefined) {
-    report.at("deploy", "x-routes").notice("has no effect here: move it out of `deploy`");
+    report.at("deploy", "x-routes").refuse("has no effect here: move it out of `deploy`");
   }
   // As `docker stack deploy`, create the secrets that the user's own labels name.
   for (const [source, { name }] of Object.entries(project.model.secrets ?? {})) {

@@ -49,7 +49,7 @@ export function modeOf({ service, report, jobs, key }: ServiceContext): ServiceM
 
 /** Translates `restart` and `deploy.restart_policy`. */
 export function restartOf(
-  { service, report }: ServiceContext,
+  { service, report, folders, name }: ServiceContext,
   isJob: boolean,
 ): TaskSpecJson["RestartPolicy"] {
   const policy = service.deploy?.restart_policy;
@@ -65,7 +65,7 @@ export function restartOf(
   let Condition =
     RESTARTS[requireOneOf(policy?.condition ?? word, words, at) ?? (isJob ? "no" : "always")];
   if (isJob && Condition === "any") {
-    at.notice("a job is restarted only if it fails");
+    if (!folders.history.hasService(name)) at.notice("a job is restarted only if it fails");
     Condition = "on-failure";
   }
   return {

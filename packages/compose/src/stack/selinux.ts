@@ -21,8 +21,8 @@ export function relabelLabelsOf({
     if (recursive === "enabled" && !/:|\{\{/.test(source + target)) {
       labels[`waggle.relabel.${target}`] = selinux;
     } else {
-      own.notice(
-        `\`${selinux}\` has no effect with \`recursive\`, or with \`:\` or \`{{\` in a path. On nodes with SELinux, label ${source} with chcon`,
+      own.refuse(
+        `\`${selinux}\` has no effect with \`recursive\`, or with \`:\` or \`{{\` in a path. Remove it, and label ${source} with chcon on nodes with SELinux`,
       );
     }
   }

@@ -18,7 +18,7 @@ export type StandbyLabels = Readonly<Record<string, string>>;
 
 /** Reads a mapping, a duration, or `true`. `undefined` if it asks for no standby. */
 export function readStandby(given: unknown, report: Diagnostics): StandbyLabels | undefined {
-  if (given === null) report.notice("is empty, so the volume gets no standby copy. Write `5m`");
+  if (given === null) report.refuse("is empty. Write `5m`, or `false` for no standby copy");
   if (isOff(given)) return undefined;
   const isMapping = typeof given === "object" && !Array.isArray(given);
   const every = given === true || given === "true" ? undefined : given;
@@ -36,6 +36,14 @@ export function readStandby(given: unknown, report: Diagnostics): StandbyLabels 
     labels[labelOf(setting)] = readDuration(setting, value, at);
   }
   return { ...labels, ...readFailover(failover, labels, report) };
+}
+
+/** Whether the value is one with which `x-standby` asks for a copy. */
+export function asksForStandby(value: unknown): boolean {
+  if (typeof value === "object" && value !== null) {
+    return Object.keys(value).some((key) => key === "failover" || Object.hasOwn(SETTINGS, key));
+  }
+  return value === true || (typeof value === "string" && (value === "true" || msOf(value) > 0));
 }
 
 /** Reads `failover`, and checks `max_age` against the other settings. */

@@ -8,6 +8,7 @@ import type { ProjectFolders } from "./folders/folders.ts";
 import { displayPath } from "./folders/paths.ts";
 import type { Diagnostics } from "./diagnostics.ts";
 import {
+  asksForStandby,
   readStandby,
   STANDBY_KEY as KEY,
   STANDBY_LABEL,
@@ -72,7 +73,7 @@ export function standbyLabelsOf(
 }
 
 /**
- * Reports misplaced or misspelled keys. Compose ignores unknown keys that start with `x-`, so a
+ * Refuses misplaced or misspelled keys. Compose ignores unknown keys that start with `x-`, so a
  * mistake would leave the data without a copy.
  */
 function reportMistakes(
@@ -81,17 +82,22 @@ function reportMistakes(
   root: Diagnostics,
 ): void {
   // At the top level, the key may hold an anchor.
-  if (KEY in model && !targets.some(({ part }) => KEY in part)) {
+  if (KEY in model && asksForStandby(model[KEY]) && !targets.some(({ part }) => KEY in part)) {
     root
       .at(KEY)
-      .notice(
-        "has no effect here. Write it in a volume, a service, a mount, or an entry of `x-folders`",
+      .refuse(
+        "has no effect here. Write it in a volume, a service, a mount, or an entry of `x-folders`. If it only holds an anchor, rename it",
       );
   }
   for (const { part, report } of targets) {
-    for (const key of Object.keys(part)) {
-      if (key !== KEY && key.startsWith("x-") && suggest(key, [KEY]) !== "") {
-        report.at(key).notice(`has no effect. For a standby copy, write \`${KEY}\``);
+    for (const [key, value] of Object.entries(part)) {
+      if (
+        key !== KEY &&
+        key.startsWith("x-") &&
+        suggest(key, [KEY]) !== "" &&
+        asksForStandby(value)
+      ) {
+        report.at(key).refuse(`has no effect. For a standby copy, write \`${KEY}\``);
       }
     }
   }
@@ -142,7 +148,7 @@ function* serviceTargets(scope: Scope): Generator<StandbyTarget> {
     for (const [index, mount] of (service.volumes ?? []).entries()) {
       if (isInherited(model, service, mount)) continue;
       const at = report.at("volumes", index);
-      const ofMount = (): DataConsumer[] => [mountConsumer(scope, key, mount, at)];
+      const ofMount = (): DataConsumer[] => [mountConsumer(scope, key, mount)];
       yield { part: mount, report: at, users: ofMount };
       for (const options of ["volume", "bind", "tmpfs"] as const) {
         yield { part: mount[options] ?? {}, report: at.at(options), users: ofMount };
@@ -161,18 +167,14 @@ function isInherited(model: ComposeModel, service: Service, mount: Mount): boole
     .some(({ target, source }) => target === mount.target && source === mount.source);
 }
 
-function mountConsumer(
-  { project, folders }: Scope,
-  key: string,
-  mount: Mount,
-  report: Diagnostics,
-): DataConsumer {
+function mountConsumer({ project, folders }: Scope, key: string, mount: Mount): DataConsumer {
   const { type, source = "" } = mount;
   if (type === "volume") return volumeConsumer(project.model, key, mount);
   if (type !== "bind") return { key, obstacle: `this mount has the type ${type}` };
   if (!folders.uses.some((use) => use.mount === mount)) {
-    report.notice(`${source} is a path of the host, and is not copied. Put its data into a volume`);
-  } else if (folders.storageOf(source).kind === "files") {
+    return { key, obstacle: `${source} is a path of the host. Put its data into a volume` };
+  }
+  if (folders.storageOf(source).kind === "files") {
     const shown = displayPath(project, source);
     const advice = `If it holds data, write ${choiceText(project, shown, "volume")}`;
     return { key, obstacle: `${shown} is sent as read-only files. ${advice}` };

@@ -1,6 +1,6 @@
 import type { StackServiceJson } from "@waggle/client";
 import type { ComposeModel, Project } from "../model/project.ts";
-import { noticeStoppingBackupTools } from "./backup-tools.ts";
+import { refuseStoppingBackupTools } from "./backup-tools.ts";
 import { checkKeys } from "./check-keys.ts";
 import type { StackContext } from "./context.ts";
 import { refuseDroppedText, refuseKeysOfSteps } from "./dropped.ts";
@@ -23,7 +23,7 @@ import { standbyLabelsOf } from "./standby.ts";
 import { serviceName, sortedEntries, validName } from "./text.ts";
 import { noticeTraefikLabels } from "./traefik-labels.ts";
 import type { DeployedResources, Translation } from "./translation.ts";
-import { withInheritedMounts } from "./volumes-from.ts";
+import { volumesFromOf, withInheritedMounts } from "./volumes-from.ts";
 
 /**
  * Translates a project to a stack, with the names and labels of `docker stack deploy`. It reads the
@@ -75,7 +75,7 @@ export async function translateProject(
     if (name !== `${model.name}_${key}` && !folders.history.hasService(name)) {
       report.notice(`the service is called ${name}. Others still reach it as ${key}`);
     }
-    noticeStoppingBackupTools(service, report);
+    refuseStoppingBackupTools(service, report);
     const isProcess = service.image === "process";
     const spec = await translateService({ ...stack, key, name, service, isProcess, report });
     services.push({ kind: "service", name, spec, report });
@@ -92,6 +92,7 @@ export async function translateProject(
     sources: sources.all,
     volumes: folders.volumes,
     leftVolumes: folders.leftVolumes,
+    volumesFrom: volumesFromOf(model, root),
     locateRefusal: (message) => locateRefusal([...services, ...networks, ...files.parts], message),
     toSpec: (references) => ({
       Name: model.name,

@@ -79,6 +79,14 @@ export interface FolderVolume {
   readonly isFilled: boolean;
 }
 
+/** An item of `volumes_from`. The services have names such as `shop_api`. */
+export interface VolumesFrom {
+  readonly service: string;
+  readonly from: string;
+  /** Adds the item's key and line to a message. */
+  readonly describe: (text: string) => Notice;
+}
+
 /** A project as a stack, except for the final names of its images and folders. */
 export interface Translation {
   /**
@@ -94,6 +102,11 @@ export interface Translation {
    * keep their data.
    */
   readonly leftVolumes: readonly Pick<FolderVolume, "shown" | "name">[];
+  /**
+   * The services that get the mounts of others. They do not get a `VOLUME` of an image, so the
+   * caller checks that the images have none without a mount.
+   */
+  readonly volumesFrom: readonly VolumesFrom[];
   /**
    * Finds the line that a refusal of the managers is about, such as one for size. `undefined` if it
    * names no part of the project.

@@ -1,7 +1,10 @@
-import type { Project } from "../model/project.ts";
+import type { ComposeModel, Project } from "../model/project.ts";
 import type { Mount } from "../model/service.ts";
 import type { Path } from "../tree.ts";
 import type { ServiceContext } from "./context.ts";
+import type { Diagnostics } from "./diagnostics.ts";
+import { serviceName, sortedEntries } from "./text.ts";
+import type { VolumesFrom } from "./translation.ts";
 
 /** A mount of a service, with the place of the model that it was written in. */
 interface LocatedMount {
@@ -50,17 +53,22 @@ export function withInheritedMounts(project: Project): Project {
   };
 }
 
+/** Lists the items of all `volumes_from`. */
+export function volumesFromOf({ name, services }: ComposeModel, root: Diagnostics): VolumesFrom[] {
+  return sortedEntries(services).flatMap(([key, { volumes_from: items = [] }]) =>
+    items.map((item, index) => ({
+      service: serviceName(name, key),
+      from: serviceName(name, item.replace(/:.*/, "")),
+      describe: (text: string) => root.at("services", key, "volumes_from", index).describe(text),
+    })),
+  );
+}
+
 /**
  * Reports what `volumes_from` cannot share. An anonymous volume, or a `VOLUME` of an image, belongs
  * to one replica.
  */
-export function checkVolumesFrom({
-  project,
-  service,
-  name,
-  folders,
-  report,
-}: ServiceContext): void {
+export function checkVolumesFrom({ project, service, report }: ServiceContext): void {
   for (const [index, text] of (service.volumes_from ?? []).entries()) {
     const at = report.at("volumes_from", index);
     const [key = ""] = text.split(":");
@@ -72,10 +80,6 @@ export function checkVolumesFrom({
       at.refuse(`cannot share the anonymous volume ${anonymous.target} of ${key}. Give it a name`);
     } else if (volumes.length === 0) {
       at.refuse(`cannot share the volumes of an image. Mount named volumes in ${key}`);
-    } else if (!folders.history.hasService(name)) {
-      at.notice(
-        `shares only the \`volumes\` of ${key}. To share a \`VOLUME\` of its image, mount a named volume there`,
-      );
     }
   }
 }

@@ -11,17 +11,16 @@ test.each([
   "bckupr.stop=true",
   "bckupr.volumes=rows",
   "restic-stop=true",
-])("the label %s gets a notice that names it", async (label) => {
-  const { notices } = await translate(web(`labels: ["${label}"]`));
-  expect(notices).toEqual([
-    expect.stringContaining(`labels.${label.split("=")[0]}: a backup tool cannot`),
-  ]);
+])("the label %s is refused by its name", async (label) => {
+  await expect(translate(web(`labels: ["${label}"]`))).rejects.toThrow(
+    `labels.${label.split("=")[0]}: a backup tool cannot`,
+  );
 });
 
 test.each([
   "docker-volume-backup.stop-during-backup=false",
   "docker-volume-backup.archive-pre=dump",
   "nautical-backup.enable=true, nautical-backup.stop-before-backup=false",
-])("a container with %s is not stopped, and gets no notice", async (labels) => {
+])("a container with %s is not stopped, and is accepted", async (labels) => {
   expect((await translate(web(`labels: [${labels}]`))).notices).toEqual([]);
 });

@@ -32,7 +32,7 @@ test.for([
   "umask: 0022",
   'umask: "0o22"',
   "umask: null",
-  "storage_opt: { a: null }",
+
   "mem_limit: 1e9",
 ])("accepts %s", async (keys) => {
   expect((await translate(web(keys))).stack.Services).toHaveLength(1);

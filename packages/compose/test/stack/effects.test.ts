@@ -72,3 +72,42 @@ test("a step of pre_start has the service's user, unless it has an image of its 
   const users = stack.Services[0]?.PreStart?.map(({ ContainerSpec }) => ContainerSpec.User);
   expect(users).toEqual(["app", undefined]);
 });
+
+describe("an option of a bridge", () => {
+  const withOption = (option: string) =>
+    translate(web("", `networks: { default: { driver_opts: { com.docker.network.${option} } } }`));
+
+  test.each([
+    'bridge.enable_icc: "false"',
+    'bridge.enable_ip_masquerade: "0"',
+    "bridge.gateway_mode_ipv4: isolated",
+    "bridge.gateway_mode_ipv6: routed",
+    "host_ipv4: 192.0.2.1",
+  ])("is refused if it changes who reaches whom: %s", async (option) => {
+    await expect(withOption(option)).rejects.toThrow("not supported. Remove it, and");
+  });
+
+  test.each(['bridge.enable_icc: "true"', "bridge.gateway_mode_ipv4: nat", "bridge.name: br-shop"])(
+    "is accepted otherwise: %s",
+    async (option) => {
+      expect((await withOption(option)).notices).toHaveLength(1);
+    },
+  );
+});
+
+describe("information", () => {
+  test("takes one line for all services and keys", async () => {
+    const text = web("cpu_shares: 2", '  db: { image: a, cpu_shares: 2, cpuset: "0" }');
+    expect((await translate(text)).notices).toEqual([
+      "2: services.web.cpu_shares, services.db.cpu_shares, services.db.cpuset: has no effect: tasks have only limits of processors, memory and processes.",
+    ]);
+  });
+
+  test("about a port comes only with the deployment that publishes it", async () => {
+    const first = await translate(web('ports: ["127.0.0.1:81:80"]'));
+    expect(first.notices).toEqual([expect.stringContaining("opens only on the nodes")]);
+    const deployed = { services: [first.service("web")], volumes: [] };
+    const next = await translate(web('ports: ["127.0.0.1:81:80", "90-99:90"]'), {}, deployed);
+    expect(next.notices).toEqual([expect.stringContaining("the service gets port 90")]);
+  });
+});

@@ -229,9 +229,11 @@ test("volumes_from gives the mounts of other services, unless the service has it
     "/data ./data ro",
     "/site files",
   ]);
-  expect(result.notices).toContainEqual(
-    expect.stringContaining("shares only the `volumes` of app"),
-  );
+  expect(result.volumesFrom.map(({ service, from }) => `${service} ${from}`)).toEqual([
+    "shop_backup shop_app",
+    "shop_backup shop_cron",
+    "shop_cron shop_app",
+  ]);
 });
 
 test.each([

@@ -94,9 +94,10 @@ test("a wildcard needs an own certificate, or no TLS", async () => {
   );
 });
 
-test("routes under a similar key get a notice", async () => {
-  const { notices } = await translate(web("x-route: a, deploy: { x-routes: a }"));
-  expect(notices.join()).toMatch(/write `x-routes`.*move it out of `deploy`/);
+test("routes under a similar key are refused", async () => {
+  await expect(translate(web("x-route: a, deploy: { x-routes: a }"))).rejects.toThrow(
+    /write `x-routes`.*move it out of `deploy`/s,
+  );
 });
 
 test("lists and mappings of the proxy's options become texts", async () => {

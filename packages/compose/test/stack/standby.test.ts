@@ -131,13 +131,8 @@ test.each([
   expect(translated.notices).toEqual([]);
 });
 
-test("a path of the host gets a notice, and the labels for the warning of the plan", async () => {
-  const translated = await translate(web(mounted("type: bind, source: /srv, x-standby: 1h")));
-  expect(settingsOf(translated)).toEqual(["1h", "5s"]);
-  expect(translated.notices.join()).toContain("/srv is a path of the host, and is not copied");
-});
-
 test.each([
+  [mounted("type: bind, source: /srv, x-standby: 1h"), "", "/srv is a path of the host"],
   [mounted("type: tmpfs, x-standby: 1h"), "", "this mount has the type tmpfs"],
   [mounted("type: bind, source: ./src, x-standby: 1h"), "", "`x-folders: { ./src: volume }`"],
   ['volumes: ["./src:/a"]', "x-folders: { ./src: { type: files, x-standby: 1h } }", "as a volume"],
@@ -148,9 +143,13 @@ test.each([
 });
 
 test.each([
-  [withVolume("x-standby:"), "is empty, so the volume gets no standby copy"],
+  [withVolume("x-standby:"), "is empty. Write `5m`"],
   [withVolume("x-stanby: 5m"), "x-stanby: has no effect. For a standby copy, write `x-standby`"],
   [`${withVolume("")}x-standby: 5m\n`, "5: x-standby: has no effect here"],
-])("a key without an effect gets a notice: %#", async (text, notice) => {
-  expect((await translate(text)).notices).toEqual([expect.stringContaining(notice)]);
+])("a key without an effect is refused: %#", async (text, message) => {
+  await expect(translate(text)).rejects.toThrow(message);
+});
+
+test("another tool's key with a similar name is accepted", async () => {
+  expect((await translate(withVolume("x-standard: gold"))).notices).toEqual([]);
 });

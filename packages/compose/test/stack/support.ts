@@ -14,7 +14,10 @@ import {
 /** Files by their path: content, or content and mode. A path that ends with `/` is a folder. */
 type Folder = Readonly<Record<string, string | readonly [string, number]>>;
 
-export interface Translated extends Pick<Translation, "volumes" | "leftVolumes" | "locateRefusal"> {
+export interface Translated extends Pick<
+  Translation,
+  "volumes" | "leftVolumes" | "locateRefusal" | "volumesFrom"
+> {
   readonly stack: StackSpecJson;
   /** Such as `3: services.web.pid: …`. */
   readonly notices: readonly string[];
@@ -43,12 +46,10 @@ export async function translate(
   const short = (message: string): string =>
     message.replaceAll(`${directory}/compose.yaml:`, "").replaceAll(directory, "DIR");
   const project = await loadProject({ directory, env: { HOME: "/home/me", HERE: directory } });
-  const { notices, sources, toSpec, volumes, leftVolumes, locateRefusal } = await translateProject(
-    project,
-    deployed,
-  ).catch((error: unknown) => {
-    throw isComposeError(error) ? Object.assign(error, { message: short(error.message) }) : error;
-  });
+  const { notices, sources, toSpec, volumes, leftVolumes, locateRefusal, volumesFrom } =
+    await translateProject(project, deployed).catch((error: unknown) => {
+      throw isComposeError(error) ? Object.assign(error, { message: short(error.message) }) : error;
+    });
   const references = new Map(sources.map((source) => [source, `${source.kind} ${source.name}`]));
   const stack = JSON.parse(JSON.stringify(toSpec(references))) as StackSpecJson;
   const service = (key: string): ServiceSpecJson =>
@@ -60,6 +61,7 @@ export async function translate(
     volumes,
     leftVolumes,
     locateRefusal,
+    volumesFrom,
     service,
     container: (key) => service(key).TaskTemplate.ContainerSpec,
   };

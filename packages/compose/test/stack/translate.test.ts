@@ -294,17 +294,33 @@ test("keys without an effect get a notice with their line", async () => {
 test.each([
   ["build: { sbom: true, provenance: false }", "build.sbom: has no effect"],
   ["build: { secrets: [{ source: s, mode: 0400 }] }", "build.secrets.mode: has no effect"],
-  ['network_mode: "${UNSET}"', "network_mode: is empty, so the service is in no network"],
   ['environment: ["${UNSET}"]', "environment: an item without a name is left out"],
-  [
-    "volumes: [{ type: bind, source: /srv/a, target: /a, bind: { selinux: Z, recursive: disabled } }]",
-    "volumes: `Z` has no effect with `recursive`",
-  ],
   ["image: process, command: a, expose: [80, 53/udp]", "expose: 53/udp has no effect"],
 ])("%s gets a notice", async (keys, text) => {
   const rest = "secrets: { s: { file: s } }";
   const { notices } = await translate(web(keys, rest));
   expect(notices).toEqual([expect.stringContaining(`2: services.web.${text}`)]);
+});
+
+test.each([
+  ['network_mode: "${UNSET}"', "network_mode: is empty, so the service would be in no network"],
+  [
+    "volumes: [{ type: bind, source: /srv/a, target: /a, bind: { selinux: Z, recursive: disabled } }]",
+    "volumes: `Z` has no effect with `recursive`",
+  ],
+  ["pre_start: [{ command: a, per_replica: true }]", "pre_start.per_replica: not supported"],
+  ["domainname: a.test", "domainname: not supported"],
+  ["cgroup_parent: small.slice", "cgroup_parent: not supported"],
+  ["storage_opt: { size: 1G }", "storage_opt: not supported"],
+  ["cpu_rt_runtime: 400000", "cpu_rt_runtime: not supported"],
+  ["networks: { default: { gw_priority: 1 } }", "networks.default.gw_priority: not supported"],
+  [
+    "networks: { default: { interface_name: lan } }",
+    "networks.default.interface_name: not supported",
+  ],
+  ['external_links: ["old_db:db"]', "external_links: the alias db would not resolve"],
+])("%s is refused, because its absence changes the result", async (keys, text) => {
+  await expect(translate(web(keys))).rejects.toThrow(`2: services.web.${text}`);
 });
 
 test.each([

@@ -39,6 +39,8 @@ export interface ShipOptions extends Deployment {
   readonly onRegistryAuth?: ((reference: string, registryAuth: string) => void) | undefined;
   /** Called for each reference of an image whose platforms are known. */
   readonly onPlatforms?: ((reference: string, platforms: readonly Platform[]) => void) | undefined;
+  /** Called for each image that is uploaded from an Engine, with its container settings. */
+  readonly onConfig?: ((reference: string, config: ImageConfig) => void) | undefined;
 }
 
 /**
@@ -51,3 +53,6 @@ export interface ShipContext extends ShipOptions {
   /** Emits a notice about a source. */
   readonly notify: (name: string, message: string) => void;
 }
+
+/** The container settings of an image, such as `Env` and `Volumes`. */
+export type ImageConfig = Readonly<Record<string, string | object | null>> | null;

@@ -6,7 +6,7 @@ import { finished } from "node:stream/promises";
 import { type Client, type ClientOptions, createClient, isClientError } from "@waggle/client";
 import type { Environment } from "@waggle/client/internal";
 import type { Source } from "@waggle/compose/stack";
-import type { ShipContext } from "../artifacts/ship-context.ts";
+import type { ImageConfig, ShipContext } from "../artifacts/ship-context.ts";
 import type { Deployment } from "../deployment.ts";
 import { DOCKER_RESPONSE_TIMEOUT_MS, ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
 import { runProgram, dockerHost } from "./docker-cli.ts";
@@ -47,7 +47,7 @@ export interface EngineImage {
   readonly Parent?: string;
   /** In bytes. */
   readonly Size: number;
-  readonly Config: Readonly<Record<string, string | object | null>> | null;
+  readonly Config: ImageConfig;
   /** The digests of the layers without compression. */
   readonly RootFS: { readonly Layers?: readonly string[] };
 }

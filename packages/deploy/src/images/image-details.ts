@@ -1,6 +1,6 @@
 // What a task's spec says about its image, apart from the name.
 import type { TaskSpecJson } from "@waggle/client";
-import type { Platform } from "../artifacts/ship-context.ts";
+import type { ImageConfig, Platform } from "../artifacts/ship-context.ts";
 import { copyImage, type ImageCopy, needsLogin } from "./copy-image.ts";
 import type { ImageShipContext } from "./engines.ts";
 
@@ -12,6 +12,7 @@ export class ImageDetails {
   /** The values of `X-Registry-Auth`. */
   readonly logins: Map<string, string> = new Map<string, string>();
   readonly platforms: Map<string, readonly Platform[]> = new Map<string, readonly Platform[]>();
+  readonly configs: Map<string, ImageConfig> = new Map<string, ImageConfig>();
   readonly #copies = new Map<string, ImageCopy>();
   readonly #running: ReadonlyMap<string, TaskSpecJson>;
 

@@ -57,6 +57,7 @@ export async function shipImage(
   const { digest } = await upload.finish(config, layers.descriptors());
   const reference = nameFor(digest, name, shipment.currentImages);
   shipment.onPlatforms?.(reference, [{ OS: image.Os, Architecture: image.Architecture }]);
+  shipment.onConfig?.(reference, image.Config);
   return reference;
 }
 

@@ -1,7 +1,7 @@
 // What the paths of a project became in earlier deployments. The services and volumes of the swarm
 // show that.
 import { join, posix } from "node:path";
-import type { MountJson, ServiceSpecJson } from "@waggle/client";
+import type { MountJson, PortJson, ServiceSpecJson } from "@waggle/client";
 import type { Project } from "../../model/project.ts";
 import { escapeTemplate } from "../text.ts";
 import type { DeployedResources } from "../translation.ts";
@@ -80,6 +80,11 @@ export class MountHistory {
 
   hasService(name: string): boolean {
     return this.#specOf(name) !== undefined;
+  }
+
+  /** The ports that a service publishes. */
+  portsOf(service: string): readonly PortJson[] {
+    return this.#specOf(service)?.EndpointSpec?.Ports ?? [];
   }
 
   /** The id of the node that a volume is pinned to. */
