@@ -65,10 +65,12 @@ export async function applyToStack(
   const skipsPoint = options.withoutPoint === true;
   const plan = skipsPoint ? { ...planned, Point: undefined } : planned;
   emit({ type: "planned", plan, revisionSource: plan.Restores?.Source ?? source });
-  const { folders, newPaths = [], execute } = await planFolders(deployment, plan, data);
+  const prepared = await planFolders(deployment, plan, data);
+  const { folders, newPaths = [], execute } = prepared;
   const { Hazards: hazards = [] } = plan;
   await deployment.requireAccepted([
     ...(await hazardsOfCommit(deployment, plan, source?.Commit, options.directory)),
+    ...prepared.hazards,
     ...hazards,
   ]);
   if (dryRun) return { stack, plan };
@@ -136,7 +138,7 @@ async function planFolders(
   data: VolumeSeeder | undefined,
 ): Promise<PreparedFolders> {
   try {
-    const none = { folders: { fills: [], leftVolumes: [] }, execute: () => Promise.resolve() };
+    const none = { folders: { fills: [] }, hazards: [], execute: () => Promise.resolve() };
     const prepared = (await data?.plan(plan)) ?? none;
     emit({ type: "data-planned", plan, folders: prepared.folders });
     return prepared;

@@ -38,7 +38,7 @@ interface BundleLayer {
 export async function shipFolder(shipment: ShipContext, source: FolderSource): Promise<string> {
   const listedAtMs = Date.now();
   const { entries, notices } = await listBundle(source, shipment.leaveOut ?? []);
-  for (const notice of notices) shipment.notify(source.name, notice);
+  notifyOnce(shipment, source, notices);
   const layers: (BundleLayer & Descriptor)[] = [];
   for (const layer of layersOf(entries, listedAtMs)) {
     layers.push({ ...layer, ...(await hashLayer(shipment, layer)), mediaType: LAYER_TYPE });
@@ -56,6 +56,21 @@ export async function shipFolder(shipment: ShipContext, source: FolderSource): P
   });
   const config = { mediaType: BUNDLE_MEDIA_TYPE, content: Buffer.from("{}") };
   return (await upload.finish(config, layers)).digest;
+}
+
+/** Says how a bundle differs from its folder, unless this machine has said so for a deployed one. */
+function notifyOnce(
+  shipment: ShipContext,
+  { name }: FolderSource,
+  notices: readonly string[],
+): void {
+  const { cache, running, dryRun } = shipment;
+  for (const notice of notices) {
+    const digest = `sha256:${createHash("sha256").update(notice).digest("hex")}`;
+    const key = `notice ${name} ${digest}`;
+    if (running?.has(name) !== true || cache.get(key) === undefined) shipment.notify(name, notice);
+    if (!dryRun) cache.set(key, { digest, size: 0 });
+  }
 }
 
 /**

@@ -15,10 +15,10 @@ import { type Deployment, createDeployment, readDeployed, repeatWhileDown } from
 import { ImageDetails } from "./images/image-details.ts";
 import type { DeployOptions } from "./options.ts";
 import { readRevisionSource } from "./revision-source.ts";
-import { warnOfSecretsInConfigs, warnOfSecretsInSources } from "./secret-files/warn.ts";
+import { secretsInConfigs, secretsInSources } from "./secret-files/hazards.ts";
 import { shipSources } from "./ship.ts";
 import { requireSharedVolumes } from "./volumes-from.ts";
-import { VolumeSeeder, type TranslatedProject } from "./volumes/volume-seeder.ts";
+import { type TranslatedProject, translateWithGit, VolumeSeeder } from "./volumes/volume-seeder.ts";
 
 /**
  * Deploys a Compose project as the stack of its name: builds its images, uploads them and its
@@ -82,7 +82,7 @@ export async function translate(
     await translateProject(project);
     throw error;
   });
-  const translation = await translateProject(project, deployed);
+  const translation = await translateWithGit(deployment, project, deployed);
   deployment.emit({ type: "translated", notices: [...project.notices, ...translation.notices] });
   return { ...project, translation, running: deployed.running };
 }
@@ -95,7 +95,10 @@ export async function shipProject(
 ): Promise<StackSpecJson> {
   const { running } = project;
   const tasks = new Map(running.map(({ Spec }) => [Spec.Name, Spec.TaskTemplate]));
-  await warnOfSecretsInSources(deployment, project, sources, project.translation.sources);
+  await deployment.requireAccepted([
+    ...(await secretsInSources(deployment, project, sources, project.translation.sources)),
+    ...secretsInConfigs(toSpec(new Map(sources.map((source) => [source, ""])))),
+  ]);
   const images = new ImageDetails(tasks);
   const secrets = buildSecretVariables(project).map(
     (name) => [name, deployment.env[name] ?? project.env[name]] as const,
@@ -120,7 +123,6 @@ export async function shipProject(
     running: running.map(({ Spec }) => Spec),
     images,
   });
-  warnOfSecretsInConfigs(deployment, spec);
   return { ...spec, Services: spec.Services.map((service) => withImageDetails(service, images)) };
 }
 

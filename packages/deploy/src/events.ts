@@ -9,7 +9,7 @@ import type {
   VolumeNodeJson,
 } from "@waggle/client";
 import type { Notice } from "@waggle/compose";
-import type { FolderVolume, Translation } from "@waggle/compose/stack";
+import type { FolderVolume } from "@waggle/compose/stack";
 
 /** A new volume to be seeded with the files of a project folder. */
 export interface VolumeFill {
@@ -22,7 +22,6 @@ export interface VolumeFill {
 /** What a deployment does with the folders of the project that are volumes. */
 export interface FolderPlan {
   readonly fills: readonly VolumeFill[];
-  readonly leftVolumes: Translation["leftVolumes"];
 }
 
 /**
@@ -70,14 +69,9 @@ export type DeployEvent =
       readonly plan: StackPlanJson;
       readonly revisionSource?: RevisionSourceJson | undefined;
     }
-  /**
-   * A folder has files that its volume did not get. They are not sent. `needsRoot`: this user
-   * cannot read all of them.
-   */
-  | { readonly type: "folder-changed"; readonly folder: FolderVolume; readonly needsRoot: boolean }
   /** The folders are checked against the plan. */
   | { readonly type: "data-planned"; readonly plan: StackPlanJson; readonly folders: FolderPlan }
-  /** A warning about secret files that are sent, the plan, its commit, or a volume's import. */
+  /** A warning about the plan, a volume's import, or secret files that may be sent. */
   | { readonly type: "warning"; readonly message: string }
   /** A step would do harm. `isAccepted`: the option `accept` has its code. */
   | { readonly type: "hazard"; readonly hazard: HazardJson; readonly isAccepted: boolean }

@@ -52,8 +52,9 @@ export async function followRevision(
   const latest = await watch.untilEnded(number);
   const own = await find(number, latest);
   if (point !== undefined && own?.State === "deployed" && own.PointVolumes === undefined) {
-    const message = `Warning: the point ${point.Name} could not be taken in time, so the deployment continued without it. See \`swarm-node explain stack ${name}\`.`;
-    emit({ type: "warning", message });
+    // The managers skip only a point that nothing depends on: no job ran, and no data got a new image.
+    const message = `this deployment has no recovery point, because ${point.Name} could not be taken in time. See \`swarm-node explain stack ${name}\``;
+    emit({ type: "notice", subject: name, message });
   }
   if (own?.State === "deployed") return watch.untilReady(number);
   if (own?.Failure === undefined) {

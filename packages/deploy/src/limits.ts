@@ -16,6 +16,12 @@ export const ENGINE_WORK_TIMEOUT_MS = 3_600_000;
  */
 export const GIT_TIMEOUT_MS = 5_000;
 
+/** How long Git may take to list a folder. Then the folder counts as one outside a repository. */
+export const GIT_LISTING_TIMEOUT_MS = 30_000;
+
+/** The most output that is read from `git`. It suffices for the names of a bundle's files. */
+export const GIT_OUTPUT_BYTES_MAX: number = 64 * 1024 ** 2;
+
 /** The maximum length of a revision message, in characters. A longer one is truncated. */
 export const MESSAGE_CHARACTERS_MAX = 200;
 
@@ -33,12 +39,6 @@ export const SECRET_SEARCH_BYTES_MAX = 8_192;
  * the oldest.
  */
 export const SECRET_FILES_RECORDED_MAX = 2_000;
-
-/**
- * How many entries of a folder are compared, to notice that it has changed since it filled its
- * volume.
- */
-export const FOLDER_COMPARED_ENTRIES_MAX = 20_000;
 
 /**
  * The maximum number of images and bundles from which one upload reuses unchanged chunks. Managers

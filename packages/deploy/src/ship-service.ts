@@ -32,7 +32,7 @@ export async function shipService(
   const needed = namesIn(toSpec(placeholders));
   const sources = translation.sources.filter((source) => needed.includes(placeholders.get(source)));
   const spec = await shipProject(deployment, translated, { sources, toSpec });
-  await fillNewVolumes(deployment, translated, spec);
+  await prepareVolumes(deployment, translated, spec);
   return spec;
 }
 
@@ -69,22 +69,24 @@ function namesIn({ Services: services }: StackSpecJson): (string | undefined)[] 
 
 /**
  * Seeds the service's new volumes. The one-off command would otherwise create such a volume empty,
- * and no later deployment would fill it.
+ * and no later deployment would fill it. Nor must the command run on the old files of another one.
  */
-async function fillNewVolumes(
+async function prepareVolumes(
   deployment: Deployment,
   project: TranslatedProject,
   spec: StackSpecJson,
 ): Promise<void> {
   const mounted = namesIn(spec);
-  const volumes = project.translation.volumes.filter(
-    ({ name, isNew, isFilled }) => isNew && isFilled && mounted.includes(name),
-  );
+  const own = project.translation.volumes.filter(({ name }) => mounted.includes(name));
+  await deployment.requireAccepted(own.flatMap(({ changeHazard }) => changeHazard ?? []));
+  const volumes = own.filter(({ isNew, isFilled }) => isNew && isFilled);
   if (volumes.length === 0) return;
   const data = new VolumeSeeder(deployment, project);
   try {
     const plan = await deployment.client.stacks.plan(spec.Name, { Spec: spec });
-    await (await data.plan(plan, volumes)).execute();
+    const { hazards, execute } = await data.planFills(plan, volumes);
+    await deployment.requireAccepted(hazards);
+    await execute();
   } finally {
     await data.close();
   }

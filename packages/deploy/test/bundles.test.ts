@@ -116,6 +116,12 @@ test("a mounted folder is whole, and a notice names all that differs", async () 
   expect(notices()).toMatch(
     /passwords: \.env, password\.txt\n.*lead out of it: python\n.*keep their owner and mode.*: server\.key\n/,
   );
+  // Once the service is deployed, only what is new is said.
+  const earlier = notices();
+  await symlink("/etc", join(path, "etc"));
+  const running = new Map([["shop_api", { image: "a", given: "a" }]]);
+  await ship(source, { leaveOut: [join(path, "password.txt")], running });
+  expect(notices().slice(earlier.length)).toMatch(/^.*lead out of it: etc, python\n$/);
 });
 
 test("links inside the folder stay, and others are refused", async () => {

@@ -23,7 +23,7 @@ const COPY_ALL = "FROM scratch\nCOPY . .\n";
 
 type Files = Readonly<Record<string, string>>;
 
-/** Ships a project. Builds fail for lack of an Engine, which is after the warnings. */
+/** Ships a project. Builds fail for lack of an Engine, which is after the search. */
 async function setup(compose: string, files: Files) {
   const directory = await folderWith({ "compose.yaml": `name: shop\n${compose}`, ...files });
   const home = await folderWith();
@@ -31,16 +31,18 @@ async function setup(compose: string, files: Files) {
   const manager = createManager();
   const none = { list: () => Promise.resolve([]) };
   const client = { ...manager.client, services: none, volumes: none } as unknown as Client;
-  const ship = async (dryRun = false) => {
+  /** Returns the messages of the hazards and warnings. */
+  const ship = async (dryRun = false, accept = ["secret-file"]) => {
     const warnings: string[] = [];
     const uploadsBefore = manager.uploads.length;
     const deployment = createDeployment(client, "shop", {
       env,
       dryRun,
+      accept,
       onEvent: (event) => {
-        if (event.type !== "warning") return;
+        if (event.type !== "warning" && event.type !== "hazard") return;
         expect(manager.uploads).toHaveLength(uploadsBefore);
-        warnings.push(event.message);
+        warnings.push(event.type === "hazard" ? event.hazard.Message : event.message);
       },
     });
     const project = await translate(deployment, await loadProject({ directory }));
@@ -49,16 +51,18 @@ async function setup(compose: string, files: Files) {
     });
     return warnings;
   };
-  return { directory, env, ship, uploads: manager.uploads };
+  return { directory, env, ship, client, uploads: manager.uploads };
 }
 
-/** The files that the warnings name. */
+/** The files that the messages name. */
 function namesIn(warnings: readonly string[]): string[] {
   return Array.from(warnings.join("\n").matchAll(/[:,] (\S+) \(/g), ([, name]) => name!).sort();
 }
 
+/** The files that are hazards. */
 async function namedIn(compose: string, files: Files): Promise<string[]> {
-  return namesIn(await (await setup(compose, files)).ship());
+  const messages = await (await setup(compose, files)).ship();
+  return namesIn(messages.filter((text) => !text.includes("warning:")));
 }
 
 test.each([
@@ -76,15 +80,17 @@ test.each([
 });
 
 describe("a bundle", () => {
-  test("is sent after a warning, which a dry run and an unchanged bundle have too", async () => {
+  test("is sent only if its hazard is accepted, which a dry run reports too", async () => {
     const { ship, uploads } = await setup(PROCESS, { "a/renamed": KEY, "s3.env": BUCKET });
+    await expect(ship(false, [])).rejects.toThrow("--accept secret-file");
+    expect(uploads).toEqual([]);
     const planned = await ship(true);
     expect(namesIn(planned)).toEqual(["a/renamed", "s3.env"]);
     expect([await ship(), await ship()]).toEqual([planned, planned]);
     expect(uploads).toHaveLength(3);
   });
 
-  test("has no warning for what it lacks, or for what the user asks for by name", async () => {
+  test("has no hazard for what it lacks, or for what the user asks for by name", async () => {
     const compose = `services: { web: { image: process, build: ., command: run, env_file: s3.env, secrets: [key] } }
 secrets: { key: { file: backup.key } }`;
     const files = { "s3.env": BUCKET, "backup.key": KEY, ".env.prod": BUCKET, "old/a": KEY };
@@ -92,13 +98,13 @@ secrets: { key: { file: backup.key } }`;
     expect(await namedIn(compose, { ...files, ...wanted })).toEqual(["other.key"]);
   });
 
-  test("of a mounted folder has a warning despite .dockerignore, but none on a suspicion", async () => {
+  test("of a mounted folder has a hazard despite .dockerignore, but none on a suspicion", async () => {
     const compose = 'services: { web: { image: process, command: run, volumes: ["./a:/a:ro"] } }';
     const files = { "a/.dockerignore": "*", "a/backup.key": KEY, "a/tls.pem": PEM, outside: KEY };
     expect(await namedIn(compose, files)).toEqual(["a/backup.key"]);
   });
 
-  test("of a mounted folder has a warning for the key of a user's context", async () => {
+  test("of a mounted folder has a hazard for the key of a user's context", async () => {
     const compose = 'services: { web: { image: process, command: run, volumes: ["./a:/a:ro"] } }';
     const files = { "a/waggle/keys/prod/key.pem": PEM, "a/tls/key.pem": PEM };
     const { directory, env, ship } = await setup(compose, files);
@@ -117,30 +123,66 @@ secrets: { a: { file: conf/password } }`;
     ["COPY . .", all],
     ["copy --chown=1:1 \\\n  ./ /app", all],
     ["ADD * /app/", all],
-    ["COPY $FOLDER /app", all],
-    ["RUN --mount=target=/src cp -r /src /app", all],
-    ["RUN --mount=type=bind,source=conf,target=/src make", ["conf/password"]],
+    [
+      "COPY . .\nFROM scratch AS Base\nCOPY conf .\nFROM base\nCOPY *.pem .",
+      ["conf/password", "tls.pem"],
+    ],
     ['COPY ["my conf", "conf/", "/settings"]', ["conf/password"]],
     ["COPY *.pem src /settings", ["tls.pem"]],
     ["COPY --from=other . .\nRUN --mount=type=secret,id=a make\nCOPY src .", []],
-  ])("with %j can get %j", async (lines, names) => {
+  ])("with %j ships %j", async (lines, names) => {
     const Dockerfile = `FROM scratch\n${lines}\n`;
     expect(await namedIn(compose, { ...files, Dockerfile })).toEqual(names);
   });
 
-  test("has a warning for a stray key whatever it copies, and none for harmless variables", async () => {
+  test.each([
+    "COPY $FOLDER /app",
+    "COPY --exclude=a . .",
+    "RUN --mount=target=/src cp -r /src /app",
+    "COPY . .\nFROM scratch\nCOPY --from=0 /a /a",
+  ])("with %j has a hazard for a key of the swarm, and a warning for the others", async (lines) => {
+    const Dockerfile = `FROM scratch\n${lines}\n`;
+    const { ship } = await setup(compose, { ...files, key: KEY, Dockerfile });
+    const [warning = "", ...hazards] = await ship();
+    expect(warning).toContain("warning:");
+    expect([namesIn([warning]), namesIn(hazards)]).toEqual([all, ["key"]]);
+  });
+
+  test("ends at its target", async () => {
+    const Dockerfile = "FROM scratch AS small\nCOPY *.pem .\nFROM small\nCOPY . .";
+    const targeted = compose.replace("build: .", "build: { target: small }");
+    expect(await namedIn(targeted, { ...files, Dockerfile })).toEqual(["tls.pem"]);
+  });
+
+  test("has a hazard for a key that it does not copy only if a manager gets the context", async () => {
     const harmless = { ".env": "PORT=80\nPASSWORD=\n", ".env.example": BUCKET };
     const stray = { "backup.key": KEY, ...harmless };
-    for (const Dockerfile of ["FROM onbuild", COPY_ALL]) {
-      expect(await namedIn(BUILD, { ...stray, Dockerfile })).toEqual(["backup.key"]);
-    }
+    expect(await namedIn(BUILD, { ...stray, Dockerfile: COPY_ALL })).toEqual(["backup.key"]);
+    const { ship, client } = await setup(BUILD, { ...stray, Dockerfile: "FROM scratch" });
+    expect(await ship()).toEqual([]);
+    Object.assign(client, { version: () => Promise.resolve({ Os: "linux", Arch: "amd64" }) });
+    expect(namesIn(await ship())).toEqual(["backup.key"]);
+  });
+
+  test("may ship the environment files and test keys that Git tracks, but no key of the swarm", async () => {
+    const { directory, env, ship } = await setup(compose, {
+      ...files,
+      key: KEY,
+      Dockerfile: COPY_ALL,
+    });
+    env.PATH = dirname(execFileSync("sh", ["-c", "command -v git"], { encoding: "utf8" }));
+    execFileSync("sh", ["-c", "git init -q && git add ."], { cwd: directory, env });
+    await writeFile(join(directory, ".env"), "DB_PASSWORD=real");
+    const messages = await ship();
+    expect(namesIn(messages)).toEqual([".env", "conf/password", "key"]);
+    expect(messages[0]).toContain("Add the line `.env` to .dockerignore");
   });
 
   test("follows the ignore file of its Dockerfile, and that of each additional context", async () => {
     const { ship } = await setup(
       "services: { web: { build: { context: web, additional_contexts: { lib: lib } } } }",
       {
-        "web/Dockerfile": "FROM scratch\nCOPY --from=lib . .",
+        "web/Dockerfile": "FROM scratch\nCOPY --from=lib . .\nCOPY a b ./",
         "web/Dockerfile.dockerignore": "a",
         ...{ "web/.dockerignore": "b", "web/a": KEY, "web/b": KEY, "web/c": PEM },
         ...{ "lib/.dockerignore": "b", "lib/a": KEY, "lib/b": KEY, "lib/c": PEM },
@@ -148,15 +190,15 @@ secrets: { a: { file: conf/password } }`;
     );
     const warnings = await ship();
     expect(namesIn(warnings)).toEqual(["lib/a", "lib/c", "web/b"]);
-    expect(warnings[0]).toContain("list them in web/Dockerfile.dockerignore");
+    expect(warnings[0]).toContain("the line `b` to web/Dockerfile.dockerignore");
   });
 
-  test("shares its warning with the others of the same folder", async () => {
+  test("shares its hazard with the others of the same folder", async () => {
     const two = "services: { a: { build: . }, b: { build: { context: ., args: [A=1] } } }";
     expect(await namedIn(two, { Dockerfile: COPY_ALL, key: KEY })).toEqual(["key"]);
   });
 
-  test("of a large folder has a warning for keys under any name and recorded files at any depth", async () => {
+  test("of a large folder has a hazard for keys under any name and recorded files at any depth", async () => {
     const many = Array.from({ length: 5_000 }, (_, at) => [`a/${at}`, ""]);
     const { directory, env, ship } = await setup(BUILD, {
       ...(Object.fromEntries(many) as Files),
@@ -167,12 +209,12 @@ secrets: { a: { file: conf/password } }`;
   });
 });
 
-test("a config that holds a key has a warning, and a secret has none", async () => {
+test("a config that holds a key is a hazard, and a secret is not", async () => {
   const compose = `services: { web: { image: process, command: run, configs: [a], secrets: [b] } }
 configs: { a: { file: key } }
 secrets: { b: { file: key } }`;
   expect(await (await setup(compose, { key: KEY })).ship()).toEqual([
-    expect.stringMatching(/^shop_a: warning: this config holds a backup key/),
+    expect.stringMatching(/^shop_a: this config holds a backup key/),
   ]);
 });
 
@@ -189,8 +231,8 @@ test("names what it cannot read, unless that is not sent", async () => {
     execFileSync("rm", ["-r", "sent", "ignored"], { cwd: directory }),
   );
   expect(warnings.map((text) => text.replace(/(\/n{250})+/g, "/…"))).toEqual([
-    expect.stringContaining("key (a backup key"),
     expect.stringContaining("for secrets: sent/….key (ENAMETOOLONG), sent/… (ENAMETOOLONG). Make"),
+    expect.stringContaining("key (a backup key"),
   ]);
 });
 

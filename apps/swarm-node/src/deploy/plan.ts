@@ -112,11 +112,7 @@ export function renderData(plan: StackPlanJson, folders: FolderPlan): string {
     if (isSettled && !changesAny(plan, place.Services)) return [];
     return `  ${subjectOf(place)}: ${factsOf(place, fill).join(", ")}`;
   });
-  const left = folders.leftVolumes.map(
-    ({ shown, name }) =>
-      `  ${shown} changes from a volume to read-only files. Services no longer see its data, which stay in the volume ${name}`,
-  );
-  return places.length + left.length === 0 ? "" : renderLines(["Data:", ...places, ...left]);
+  return places.length === 0 ? "" : renderLines(["Data:", ...places]);
 }
 
 function subjectOf({ Kind, Name, Target, Services }: StackDataJson): string {

@@ -1,7 +1,5 @@
-import { dirname } from "node:path";
 import type { PinnedVolumeJson, StackServiceStatusJson } from "@waggle/client";
 import { formatNotice } from "@waggle/compose";
-import type { FolderVolume } from "@waggle/compose/stack";
 import type { DeployEvent, VolumeFill } from "@waggle/deploy";
 import type { CliIo } from "../io/cli-io.ts";
 import { renderFindings } from "../io/describe.ts";
@@ -54,8 +52,6 @@ export function renderEvent(stack: string, event: DeployEvent, isTerminal: boole
       return renderPlan(stack, event.plan, event.revisionSource, isTerminal);
     case "data-planned":
       return renderData(event.plan, event.folders);
-    case "folder-changed":
-      return renderChangedFolder(event.folder, event.needsRoot);
     case "warning":
       return `${useCliTerms(event.message)}\n`;
     case "hazard":
@@ -123,19 +119,6 @@ function rewordInitialStatus(text: string): string {
   return text
     .replace(/^0 of \d+ (?:new )?tasks are running$/, "starting")
     .replace(/^0 of \d+ (?:new )?tasks have completed$/, "running");
-}
-
-function renderChangedFolder(
-  { name, shown, path, file }: FolderVolume,
-  needsRoot: boolean,
-): string {
-  const [folder, content] = (file === undefined ? [path, "."] : [dirname(path), `./${file}`]).map(
-    (text) => (/^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`),
-  );
-  return (
-    `${shown} has changed, or did not fill the volume ${name} from this machine. Its files are not sent. To replace all data of the volume with them, run:\n` +
-    `  ${needsRoot ? "sudo " : ""}tar --numeric-owner -C ${folder} ${file === undefined ? "-cf" : "-chf"} - ${content} | swarm-node volume import ${name} --replace\n`
-  );
 }
 
 function renderTaskOutput(

@@ -18,11 +18,12 @@ async function setup(files: Readonly<Record<string, string>> = {}) {
     });
     return { stdout, stderr };
   };
-  const warnings = async (env?: { HOME: string }): Promise<string> => {
+  const hazards = async (env?: { HOME: string }): Promise<string> => {
     const { stdout } = await run("deploy -f ./compose.yaml --dry-run --json", env);
-    return (JSON.parse(stdout) as { Warnings: string[] }).Warnings.join("\n");
+    const { Hazards } = JSON.parse(stdout) as { Hazards: { Message: string }[] };
+    return Hazards.map(({ Message }) => Message).join("\n");
   };
-  return { project, HOME, run, warnings };
+  return { project, HOME, run, hazards };
 }
 
 test(
@@ -38,13 +39,13 @@ test(
       bucket: "offsite ls s3://a --endpoint nowhere --credentials-file ./bucket",
       config: "config create a ./config",
     };
-    const { run, warnings } = await setup(
+    const { run, hazards } = await setup(
       Object.fromEntries(Object.keys(commands).map((name) => [name, "A=1"])),
     );
-    expect(await warnings()).not.toContain("secret files");
+    expect(await hazards()).not.toContain("secret files");
     // A file counts even if its content is refused.
     for (const line of Object.values(commands)) await run(line).catch(() => undefined);
-    const named = (await warnings()).match(/\w+(?= \(used as a secret before\))/g);
+    const named = (await hazards()).match(/\w+(?= \(used as a secret before\))/g);
     expect(named?.sort()).toEqual(["bucket", "eab", "root", "secret", "variables", "webhook"]);
   },
 );
@@ -53,14 +54,14 @@ test(
   "another user's deployment names the files that hold the output of our commands",
   { timeout: TIMEOUT_MS },
   async () => {
-    const { project, run, warnings } = await setup();
+    const { project, run, hazards } = await setup();
     await run("backup ./a --key-file ./b");
     const outputs = { c: "join-token worker", d: "autolock on" };
     for (const [name, line] of Object.entries(outputs)) {
       await writeFile(join(project, name), (await run(line)).stdout);
     }
     await copyFile(join(import.meta.dirname, "../fixtures/8d65ee9/ci.credentials"), `${project}/e`);
-    expect(await warnings({ HOME: await folderWith() })).toContain(
+    expect(await hazards({ HOME: await folderWith() })).toContain(
       "a (a backup), b (a backup key or unlock key), c (a join token), d (a backup key or unlock key), e (a user's credentials).",
     );
   },

@@ -25,7 +25,7 @@ test.each<[Partial<StackDataJson>, number | undefined, string]>([
 ])("a place with %o and a fill of %s bytes is shown as: %s", (place, bytes, facts) => {
   const folder = { name: "rows", path: "/rows", shown: "./rows", isNew: true, isFilled: true };
   const fills = bytes === undefined ? [] : [{ folder, node: rows.Node!, bytes }];
-  const folders = { fills, leftVolumes: [] };
+  const folders = { fills };
   const plan = { Data: [{ ...rows, ...place }] } as unknown as StackPlanJson;
   expect(renderData(plan, folders)).toBe(`Data:\n  volume rows (db): ${facts}\n`);
 });
@@ -58,7 +58,7 @@ test.each([
     Data: [{ ...rows, StartsEmpty: false }],
     Clusters: [{ Services: ["db"], Size: 3 }],
   };
-  expect(renderData(plan, { fills: [], leftVolumes: [] }).includes("rows")).toBe(isShown);
+  expect(renderData(plan, { fills: [] }).includes("rows")).toBe(isShown);
   expect(renderPlan("shop", plan).includes("cluster")).toBe(isShown);
 });
 

@@ -47,9 +47,3 @@ test("an import that has not advanced is printed once", () => {
   const event = { type: "importing", volume } as const;
   expect(printed(event, event)).toBe("rows: copying, 5 kB\n");
 });
-
-test("a changed folder is printed with the command that replaces its volume", () => {
-  expect(printed({ type: "folder-changed", folder, needsRoot: true })).toContain(
-    "  sudo tar --numeric-owner -C '/a b' -cf - . | swarm-node volume import rows --replace\n",
-  );
-});

@@ -1,3 +1,4 @@
+import type { HazardJson } from "@waggle/client";
 import { ComposeError, formatNotice, type Notice } from "../errors.ts";
 import type { Project } from "../model/project.ts";
 import type { Path } from "../tree.ts";
@@ -7,6 +8,7 @@ interface Findings {
   /** For each text, the parts that it is about. */
   readonly notices: Map<string, Map<string, Notice>>;
   readonly refusals: Map<string, Notice>;
+  readonly hazards: HazardJson[];
 }
 
 /**
@@ -21,7 +23,7 @@ export class Diagnostics {
   constructor(
     project: Project,
     path: Path = [],
-    findings: Findings = { notices: new Map(), refusals: new Map() },
+    findings: Findings = { notices: new Map(), refusals: new Map(), hazards: [] },
   ) {
     this.path = path;
     this.#project = project;
@@ -38,6 +40,16 @@ export class Diagnostics {
     const keys = this.#keys();
     const parts = this.#findings.notices.getOrInsert(text, new Map());
     parts.getOrInsert(keys, { message: keys, place: this.#project.locate(this.path) });
+  }
+
+  /** Reports a harmful step, which the deployment takes only if the user accepts its code. */
+  hazard(Code: string, text: string): void {
+    this.#findings.hazards.push({ Code, Message: formatNotice(this.describe(text)) });
+  }
+
+  /** The hazards of the whole project. */
+  get hazards(): readonly HazardJson[] {
+    return this.#findings.hazards;
   }
 
   /** Records an error once. Port ranges and `pre_start` steps would otherwise repeat it. */

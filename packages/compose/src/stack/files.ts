@@ -53,8 +53,13 @@ export class StackFiles {
     return [...this.#specs[kind].values()];
   }
 
-  /** Translates an item of a service's `secrets` or `configs`. */
-  async use(kind: FileKind, reference: FileReference, report: Diagnostics): Promise<FileUse> {
+  /** Translates an item of a service's `secrets` or `configs`. `user` is that of the service. */
+  async use(
+    kind: FileKind,
+    reference: FileReference,
+    report: Diagnostics,
+    user = "",
+  ): Promise<FileUse> {
     const { source = "", target = source, uid = "0", gid = "0", mode } = reference;
     if (!/^\d+:\d+$/.test(`${uid}:${gid}`)) {
       report.refuse('write `uid` and `gid` as numbers in quotes, such as "1000"');
@@ -68,7 +73,7 @@ export class StackFiles {
     const Name = kind === "secret" ? target.replace(/^\/run\/secrets\//, "") : target;
     const Mode =
       mode === undefined
-        ? await this.#defaultMode(kind, { ...object, name }, report)
+        ? await this.#defaultMode(kind, { ...object, name }, isOwnerReader(reference, user), report)
         : Number.parseInt(mode, 8);
     return { kind, name, file: { Name, UID: uid, GID: gid, Mode } };
   }
@@ -80,14 +85,19 @@ export class StackFiles {
   async #defaultMode(
     kind: FileKind,
     { name, file }: FileObject,
+    isOwn: boolean | undefined,
     report: Diagnostics,
   ): Promise<number> {
     const { mode = 0o444 } = (file === undefined ? undefined : await tryStat(file)) ?? {};
     const content = atob(this.#specs[kind].get(name)?.Data ?? "");
     if ((mode & 0o044) === 0 && content.includes("OPENSSH PRIVATE KEY")) {
-      report.notice(
-        "gets the mode 0444, with which ssh refuses a key. Add `mode: 0o400`, and `uid` unless root reads it",
-      );
+      // ssh refuses a key of its own user that others may read.
+      if (isOwn === true) return 0o400;
+      if (isOwn === undefined) {
+        report.refuse(
+          "is a key for ssh, whose mode depends on the user of the image. Add `mode: 0o400` for root, or `mode: 0o444` for another user",
+        );
+      }
     }
     // Some file systems show every file as executable.
     return (mode & 0o100) !== 0 && PROGRAM.test(content) ? 0o555 : 0o444;
@@ -135,6 +145,15 @@ export class StackFiles {
     }
     return Buffer.from(value ?? "");
   }
+}
+
+/** Whether the task's user owns the file. `undefined` if only the image knows. */
+function isOwnerReader({ uid }: FileReference, user: string): boolean | undefined {
+  const [name = ""] = user.replace(/^root(?=:|$)/, "0").split(":");
+  if (/^\d+$/.test(name)) return name === (uid ?? "0");
+  // Whoever gives a `uid` names the reader.
+  if (uid !== undefined) return uid !== "0" || name === "";
+  return name === "" ? undefined : false;
 }
 
 /**

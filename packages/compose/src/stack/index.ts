@@ -3,7 +3,9 @@ export { translateProject } from "./translate.ts";
 export type {
   DeployedResources,
   FolderVolume,
+  GitFiles,
   Source,
+  TranslateOptions,
   Translation,
   VolumesFrom,
 } from "./translation.ts";

@@ -43,7 +43,7 @@ export async function translateStorage(context: ServiceContext): Promise<TaskSto
   }
   for (const kind of ["secret", "config"] as const) {
     for (const [index, reference] of (service[`${kind}s`] ?? []).entries()) {
-      items.push(await files.use(kind, reference, report.at(`${kind}s`, index)));
+      items.push(await files.use(kind, reference, report.at(`${kind}s`, index), service.user));
     }
   }
   const uses = items.filter((item) => item !== undefined && "kind" in item);

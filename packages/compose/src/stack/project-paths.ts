@@ -8,7 +8,7 @@ import type { ServiceContext } from "./context.ts";
 import type { FileUse } from "./files.ts";
 import { howToWrite } from "./folders/advice.ts";
 import { choiceText } from "./folders/choices.ts";
-import { EMPTY_FOLDERS_LABEL, FOLDERS_LABEL } from "./folders/history.ts";
+import { EMPTY_FOLDERS_LABEL, FOLDERS_LABEL, SNAPSHOTS_LABEL } from "./folders/history.ts";
 import {
   holdsNoFile,
   isInside,
@@ -33,7 +33,8 @@ export async function projectMount(
   const storage = folders.storageOf(source);
   const stats = await tryStat(source);
   // Git does not store empty folders, so a fresh clone lacks them. Compose would create them.
-  const needsFiles = storage.kind === "files" && !folders.history.wasEmpty(source);
+  const needsFiles =
+    storage.kind === "files" && storage.reason !== "guessed" && !folders.history.wasEmpty(source);
   if (stats === undefined && (needsFiles || mount.bind?.create_host_path === false)) {
     report.refuse(
       needsFiles && storage.reason === "earlier"
@@ -56,7 +57,7 @@ export async function projectMount(
   return undefined;
 }
 
-/** The labels by which the next deployment knows the folders that a service gets as files. */
+/** The labels by which the next deployment knows what became of the folders of a service. */
 export async function buildFolderLabels({
   project,
   folders,
@@ -70,7 +71,11 @@ export async function buildFolderLabels({
     sent.add(displayPath(project, path));
     if (stats === undefined || (await holdsNoFile(path))) empty.add(displayPath(project, path));
   }
+  const snapshots = folders.snapshotsOf(key);
   return {
+    ...(snapshots.length > 0 && {
+      [SNAPSHOTS_LABEL]: JSON.stringify(Object.fromEntries(snapshots)),
+    }),
     ...(sent.size > 0 && { [FOLDERS_LABEL]: JSON.stringify([...sent].sort()) }),
     ...(empty.size > 0 && { [EMPTY_FOLDERS_LABEL]: JSON.stringify([...empty].sort()) }),
   };
@@ -92,9 +97,11 @@ async function folderMount(
     folders.choiceOf(source) === undefined &&
     inner.some((other) => other.type === "volume" && other.source === undefined)
   ) {
-    report.notice(
-      `${shown} seems to be mounted for development, and is left out. Tasks have the files of their image at ${target}`,
-    );
+    if (!folders.history.hasService(name) || folders.history.hasMountAt(name, target)) {
+      report.notice(
+        `${shown} seems to be mounted for development, and is left out. Tasks have the files of their image at ${target}`,
+      );
+    }
     return undefined;
   }
   const volumes = folders.volumes
@@ -117,12 +124,14 @@ async function folderMount(
     }
   }
   const isWorkingFolder = isProcess && pathWithin(target, service.working_dir ?? "") !== undefined;
-  if (!isWorkingFolder && mount.read_only !== true && folders.explainsGuess(mount)) {
+  const isMissing = (await tryStat(source)) === undefined;
+  if (isMissing && folders.explainsGuess(mount)) {
+    report.notice(`${shown} does not exist, so tasks get an empty folder until you create it`);
+  } else if (!isWorkingFolder && mount.read_only !== true && folders.explainsGuess(mount)) {
     report.notice(
       `${shown} is sent to the nodes, and is read-only there. ${howToWrite(context, source)}`,
     );
   }
-  const isMissing = (await tryStat(source)) === undefined;
   const mounted = { volumes, keepsOwners: !isProcess, ...(isMissing && { isMissing }) };
   const Source = sources.add({ kind: "folder", name, path: source, mounted });
   return { Type: "bundle", Source, Target: escapeTemplate(target), ReadOnly: true };

@@ -5,6 +5,8 @@ import { checkKeys } from "./check-keys.ts";
 import type { StackContext } from "./context.ts";
 import { refuseDroppedText, refuseKeysOfSteps } from "./dropped.ts";
 import { StackFiles } from "./files.ts";
+import { FolderContents } from "./folders/contents.ts";
+import { leftVolumeHazards, withChangeHazards } from "./folders/hazards.ts";
 import { ProjectFolders } from "./folders/folders.ts";
 import { MountHistory } from "./folders/history.ts";
 import { withPwdMounts } from "./folders/pwd-mounts.ts";
@@ -22,7 +24,7 @@ import { SourcePlaceholders } from "./sources.ts";
 import { standbyLabelsOf } from "./standby.ts";
 import { serviceName, sortedEntries, validName } from "./text.ts";
 import { noticeTraefikLabels } from "./traefik-labels.ts";
-import type { DeployedResources, Translation } from "./translation.ts";
+import type { DeployedResources, TranslateOptions, Translation } from "./translation.ts";
 import { volumesFromOf, withInheritedMounts } from "./volumes-from.ts";
 
 /**
@@ -35,11 +37,13 @@ import { volumesFromOf, withInheritedMounts } from "./volumes-from.ts";
 export async function translateProject(
   loaded: Project,
   deployed?: DeployedResources,
+  options: TranslateOptions = {},
 ): Promise<Translation> {
   const given = withJobsAsServices(loaded);
   const root = new Diagnostics(withInheritedMounts(given));
   const history = new MountHistory(given, deployed);
-  const project = withInheritedMounts(await withPwdMounts(given, history, root));
+  const contents = new FolderContents(options);
+  const project = withInheritedMounts(await withPwdMounts(given, history, contents, root));
   const { model } = project;
   checkKeys(model, KEYS, root);
   checkJobs(model, root);
@@ -54,7 +58,7 @@ export async function translateProject(
   }
   const sources = new SourcePlaceholders();
   const files = new StackFiles(project, root);
-  const folders = await ProjectFolders.decide(project, history, root);
+  const folders = await ProjectFolders.decide(project, history, contents, root);
   const stack: StackContext = {
     project,
     sources,
@@ -89,9 +93,9 @@ export async function translateProject(
   const networks = networksOf(model, root);
   return {
     notices: root.finish(),
+    hazards: [...root.hazards, ...leftVolumeHazards(project, folders)],
     sources: sources.all,
-    volumes: folders.volumes,
-    leftVolumes: folders.leftVolumes,
+    volumes: withChangeHazards(project, folders),
     volumesFrom: volumesFromOf(model, root),
     locateRefusal: (message) => locateRefusal([...services, ...networks, ...files.parts], message),
     toSpec: (references) => ({

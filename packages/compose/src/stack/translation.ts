@@ -1,4 +1,4 @@
-import type { PinnedVolumeJson, ServiceSpecJson, StackSpecJson } from "@waggle/client";
+import type { HazardJson, PinnedVolumeJson, ServiceSpecJson, StackSpecJson } from "@waggle/client";
 import type { Notice } from "../errors.ts";
 import type { Build } from "../model/build.ts";
 
@@ -57,7 +57,27 @@ export interface DeployedResources {
   /** The services of the stack. */
   readonly services: readonly ServiceSpecJson[];
   /** The volumes of the swarm. They outlive their services. */
-  readonly volumes: readonly Pick<PinnedVolumeJson, "Name" | "Node">[];
+  readonly volumes: readonly Pick<PinnedVolumeJson, "Name" | "Node" | "Since">[];
+}
+
+/** What Git knows of a folder or file. Names are relative to it, so that of a file is empty. */
+export interface GitFiles {
+  readonly tracked: readonly string[];
+  /** What Git neither tracks nor ignores. */
+  readonly untracked: readonly string[];
+  /** The ignored files and folders. May be left empty if nothing is tracked. */
+  readonly ignored: readonly string[];
+  /** Whether Git would ignore a new file in the folder, whatever its name. */
+  readonly ignoresNewFiles: boolean;
+}
+
+/** The options of `translateProject`. */
+export interface TranslateOptions {
+  /**
+   * Asks Git about a mounted path. Resolves to `undefined` outside a repository. Default: Git is not
+   * asked, so any file may be code or data.
+   */
+  readonly listGitFiles?: ((path: string) => Promise<GitFiles | undefined>) | undefined;
 }
 
 /** A folder of the project that is a volume in the swarm. */
@@ -77,6 +97,11 @@ export interface FolderVolume {
    * them before it deploys.
    */
   readonly isFilled: boolean;
+  /**
+   * Present if the folder has changed, and `x-folders` does not call it data. The hazard applies
+   * unless the caller fills the volume anew.
+   */
+  readonly changeHazard?: HazardJson | undefined;
 }
 
 /** An item of `volumes_from`. The services have names such as `shop_api`. */
@@ -93,15 +118,12 @@ export interface Translation {
    * What a stack does differently from Compose. The notices of the project itself are not repeated.
    */
   readonly notices: readonly Notice[];
+  /** The harmful steps that a deployment of this stack takes. */
+  readonly hazards: readonly HazardJson[];
   /** The images and folders that the stack needs, without duplicates. */
   readonly sources: readonly Source[];
   /** The folders that are volumes. */
   readonly volumes: readonly FolderVolume[];
-  /**
-   * The paths that are currently mounted as volumes, and will be sent as files instead. The volumes
-   * keep their data.
-   */
-  readonly leftVolumes: readonly Pick<FolderVolume, "shown" | "name">[];
   /**
    * The services that get the mounts of others. They do not get a `VOLUME` of an image, so the
    * caller checks that the images have none without a mount.

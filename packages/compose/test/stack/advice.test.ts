@@ -93,7 +93,7 @@ test.each([
   ["image: process", "Add `command`", PROCESS],
   ['volumes: ["./big.key:/a:ro"]', "mount its absolute path", 'volumes: ["/big.key:/a:ro"]'],
   ['volumes: ["./big.db:/a/big.db:ro"]', "Mount the folder", 'volumes: [".:/a:ro"]'],
-  ['volumes: ["./missing:/a:ro"]', "create it, and write", 'volumes: ["./site:/a:ro"]'],
+  ['volumes: ["./missing:/a:ro"]', "until you create it", 'volumes: ["./site:/a:ro"]'],
   ['tmpfs: ["/a:huge"]', "Use ro, size", 'tmpfs: ["/a:ro,size=9,mode=7,uid=1,gid=1,nr_inodes=9,exec,suid,dev,noatime"]'],
   ["annotations: { a: b }", "use `labels`", "labels: { a: b }"],
   ["cgroup: host", "/sys/fs/cgroup", 'volumes: ["/sys/fs/cgroup:/sys/fs/cgroup"]'],

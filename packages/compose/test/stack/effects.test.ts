@@ -57,9 +57,9 @@ describe("a secret or config from a file", () => {
     expect(container("web").Configs).toMatchObject([{ File: { Mode } }]);
   });
 
-  test("has a notice if it is a private key of ssh without a mode", async () => {
+  test("is refused if it is a private key of ssh without a mode", async () => {
     const key = ["BEGIN OPENSSH PRIVATE KEY", 0o600] as const;
-    expect((await use(key)).notices).toEqual([expect.stringContaining("Add `mode: 0o400`")]);
+    await expect(use(key)).rejects.toThrow("Add `mode: 0o400` for root");
     const { notices, container } = await use(key, "{ source: one, mode: 0o400 }");
     expect(notices).toEqual([]);
     expect(container("web").Configs).toMatchObject([{ File: { Mode: 0o400 } }]);

@@ -29,6 +29,10 @@ function mountsOf({ container, volumes }: Translated, key: string): string[] {
   });
 }
 
+function hazard(Code: string, text: string): object {
+  return { Code, Message: expect.stringContaining(text) as string };
+}
+
 const CONFIG = project({ web: ["./config:/config"] });
 const SETTINGS = { "config/settings": "" };
 
@@ -43,7 +47,9 @@ test("a volume stays one when its folder gets files, also without its service or
       deployed.services.length > 0 ? [] : [expect.stringContaining("./config stays the volume")],
     );
   }
-  expect((await translate(CONFIG, SETTINGS, after(first))).stack).toEqual(first.stack);
+  const filled = await translate(CONFIG, SETTINGS, after(first));
+  expect(filled.container("web")).toEqual(first.container("web"));
+  expect(filled.volumes[0]!.changeHazard).toEqual(hazard("files-left-behind", "./config: files"));
   const reader = await translate(project({ backup: ["./config:/a:ro"] }), SETTINGS, after(first));
   expect(mountsOf(reader, "backup")).toEqual(["/a ./config ro"]);
 });
@@ -74,6 +80,21 @@ test.each([{ "conf/": "" }, { "conf/inner/": "" }])(
   },
 );
 
+test("a missing path that is only read is sent once it exists, and is a volume once it is written", async () => {
+  const text = project({ web: ["./conf:/conf:ro"] });
+  const first = await translate(text);
+  expect(first.notices).toEqual([expect.stringContaining("an empty folder until you create it")]);
+  expect(await translate(text, {}, after(first))).toMatchObject({
+    stack: first.stack,
+    notices: [],
+  });
+  const folder = await translate(text, { "conf/site": "" }, after(first));
+  expect(mountsOf(folder, "web")).toEqual(["/conf files"]);
+  expect((await translate(text, { conf: "a" }, after(first))).stack.Configs).toHaveLength(1);
+  const written = project({ web: ["./conf:/conf:ro"], db: ["./conf:/a"] });
+  expect(mountsOf(await translate(written, {}, after(first)), "web")).toEqual(["/conf ./conf ro"]);
+});
+
 test("a missing folder is refused if one of its services still has files of it", async () => {
   const mounts = ["./conf:/conf:ro"];
   const empty = after(await translate(project({ a: mounts }), { "conf/": "" }));
@@ -88,7 +109,7 @@ test("a bundle from before 0.6.0, which has no label, wins over an unused volume
   expect(mountsOf(await translate(CONFIG, SETTINGS, deployed), "web")).toEqual(["/config files"]);
 });
 
-test("x-folders overrules the guess and the past, and a volume that is left is named", async () => {
+test("x-folders overrules the guess and the past, and leaving a volume is a hazard", async () => {
   const choosing = (choice: string) =>
     project({ web: ["./config:/config"] }, { "x-folders": { "./config": choice } });
   const files = await translate(CONFIG, SETTINGS);
@@ -97,8 +118,8 @@ test("x-folders overrules the guess and the past, and a volume that is left is n
   expect(volume.container("web").Mounts).toMatchObject([{ VolumeOptions: { NoCopy: true } }]);
   const back = await translate(choosing("files"), SETTINGS, after(volume));
   expect(mountsOf(back, "web")).toEqual(["/config files"]);
-  expect(back.leftVolumes).toEqual([{ shown: "./config", name: volume.volumes[0]!.name }]);
-  expect((await translate(CONFIG, SETTINGS, after(volume, back))).leftVolumes).toEqual([]);
+  expect(back.hazards).toEqual([hazard("data-replaced", volume.volumes[0]!.name)]);
+  expect((await translate(CONFIG, SETTINGS, after(volume, back))).hazards).toEqual([]);
   expect((await translate(choosing("empty"))).volumes).toMatchObject([{ isFilled: false }]);
   expect([...volume.notices, ...back.notices]).toEqual([]);
 });
@@ -146,11 +167,13 @@ test.each([
   [{ deploy: { mode: "global" } }, "a global service"],
   [{ deploy: { placement: { constraints: ["node.role==worker"] } } }, "deploy.placement"],
   [{ image: "process", command: "a" }, "a process cannot have a volume"],
-])("a service with %j does not get the inner volume, with a notice", async (keys, reason) => {
+])("a service with %j does not get the inner volume, which is said once", async (keys, reason) => {
   const text = project({ web: { volumes: [".:/app"], ...keys }, db: ["./data:/a"] });
   const result = await translate(text);
   expect(mountsOf(result, "web")).toEqual(["/app files"]);
-  expect(result.notices).toContainEqual(expect.stringContaining(reason));
+  if ("image" in keys) expect(result.notices).toContainEqual(expect.stringContaining(reason));
+  else expect(result.hazards).toEqual([hazard("files-left-behind", reason)]);
+  expect(await translate(text, {}, after(result))).toMatchObject({ notices: [], hazards: [] });
 });
 
 test("an outer folder that is added later has the inner volume mounted in it", async () => {
@@ -166,13 +189,14 @@ test("an outer folder that is added later has the inner volume mounted in it", a
   expect((await translate(text, {}, removed)).stack).toEqual(second.stack);
 });
 
-test("two volumes that an earlier release made of nested folders are both kept, with a notice", async () => {
-  const [inner, outer] = [await translate(project(INNER)), await translate(project(OUTER))];
+test("two volumes that an earlier release made of nested folders are both kept", async () => {
+  const inner = await translate(project(INNER));
+  const outer = await translate(project(OUTER, { "x-folders": { "./data": "volume" } }));
   const deployed = after(inner, outer);
   const next = await translate(project({ ...INNER, ...OUTER }), {}, deployed);
   expect(next.container("site").Mounts).toEqual(inner.container("site").Mounts);
   expect(next.container("backup").Mounts).toEqual(outer.container("backup").Mounts);
-  expect(next.notices).toContainEqual(expect.stringContaining("and both are kept"));
+  expect(next.hazards).toEqual([hazard("files-left-behind", "and both are kept")]);
 });
 
 test("only the deployment that makes a guess has its notice, once for each path", async () => {
@@ -213,7 +237,7 @@ test("x-folders changes a file from a config to a volume, and back", async () =>
   expect(mountsOf(volume, "web")).toEqual(["/a ./a.json + a.json"]);
   const back = await translate(choosing("files"), files, after(volume));
   expect(back.container("web")).toEqual(config.container("web"));
-  expect(back.leftVolumes).toEqual([{ shown: "./a.json", name: volume.volumes[0]!.name }]);
+  expect(back.hazards).toEqual([hazard("data-replaced", volume.volumes[0]!.name)]);
 });
 
 test("volumes_from gives the mounts of other services, unless the service has its own there", async () => {

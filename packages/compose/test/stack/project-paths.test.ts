@@ -33,6 +33,17 @@ test("a file becomes a config with its mode, and a private one a secret", async 
   ]);
 });
 
+test("a private key for ssh gets a mode that ssh accepts, if its reader is known", async () => {
+  const modeWith = async (keys: string) => {
+    const text = web(keys, "secrets: { key: { file: key } }");
+    const { container } = await translate(text, { key: ["OPENSSH PRIVATE KEY", 0o600] });
+    return container("web").Secrets?.[0]?.File.Mode;
+  };
+  expect(await modeWith("user: root, secrets: [key]")).toBe(0o400);
+  expect(await modeWith('secrets: [{ source: key, uid: "5" }]')).toBe(0o400);
+  expect(await modeWith("user: git, secrets: [key]")).toBe(0o444);
+});
+
 test.each([
   ["./site:/html", { "site/index.html": "" }, "bundle"],
   ["../other:/html", { "../other/index.html": "" }, "bundle"],

@@ -40,8 +40,19 @@ test("a deployed path of the nodes stays, also from another folder and for a new
     { Type: "bind", Source: "/home/ann/shop/data" },
     { Type: "bind", Source: "/home/ann/shop/data/a" },
   ]);
-  expect(next.notices[0]).toMatch(/shop\/data stays a path of the nodes.*write \.\/data\.$/);
+  expect(next.notices).toEqual([
+    expect.stringMatching(/data\/a stays a path of the nodes.*write \.\/data\/a\.$/),
+  ]);
   expect((await translate(mounting("./data:/data"), {}, deployed)).volumes).toHaveLength(1);
+});
+
+test("a deployed path of the nodes is refused if Git tracks its files", async () => {
+  const deployed = after(await translate(mounting("/home/ann/shop/site:/a")));
+  const files = { tracked: ["index.html"], untracked: [], ignored: [], ignoresNewFiles: false };
+  const listGitFiles = () => Promise.resolve(files);
+  await expect(
+    translate(mounting("${PWD}/site:/a"), FILES, deployed, { listGitFiles }),
+  ).rejects.toThrow(/does not get the files that Git tracks.*write \.\/site/);
 });
 
 test("PWD is the folder of the shell, whatever links lead to it", async () => {

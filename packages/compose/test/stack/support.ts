@@ -7,6 +7,7 @@ import { formatNotice, isComposeError, loadProject } from "../../src/index.ts";
 import {
   type DeployedResources,
   type Source,
+  type TranslateOptions,
   type Translation,
   translateProject,
 } from "../../src/stack/index.ts";
@@ -16,7 +17,7 @@ type Folder = Readonly<Record<string, string | readonly [string, number]>>;
 
 export interface Translated extends Pick<
   Translation,
-  "volumes" | "leftVolumes" | "locateRefusal" | "volumesFrom"
+  "volumes" | "hazards" | "locateRefusal" | "volumesFrom"
 > {
   readonly stack: StackSpecJson;
   /** Such as `3: services.web.pid: …`. */
@@ -31,6 +32,7 @@ export async function translate(
   text: string,
   folder: Folder = {},
   deployed?: DeployedResources,
+  options?: TranslateOptions,
 ): Promise<Translated> {
   const parent = await mkdtemp(join(tmpdir(), "waggle-compose-"));
   onTestFinished(() => rm(parent, { recursive: true }));
@@ -46,8 +48,8 @@ export async function translate(
   const short = (message: string): string =>
     message.replaceAll(`${directory}/compose.yaml:`, "").replaceAll(directory, "DIR");
   const project = await loadProject({ directory, env: { HOME: "/home/me", HERE: directory } });
-  const { notices, sources, toSpec, volumes, leftVolumes, locateRefusal, volumesFrom } =
-    await translateProject(project, deployed).catch((error: unknown) => {
+  const { notices, sources, toSpec, volumes, hazards, locateRefusal, volumesFrom } =
+    await translateProject(project, deployed, options).catch((error: unknown) => {
       throw isComposeError(error) ? Object.assign(error, { message: short(error.message) }) : error;
     });
   const references = new Map(sources.map((source) => [source, `${source.kind} ${source.name}`]));
@@ -59,7 +61,7 @@ export async function translate(
     notices: notices.map((notice) => short(formatNotice(notice))),
     sources,
     volumes,
-    leftVolumes,
+    hazards,
     locateRefusal,
     volumesFrom,
     service,

@@ -48,17 +48,40 @@ export function imagesOf(
  * @param context - The name of an additional context, or empty for the main one.
  */
 export function copiedPathsOf(dockerfile: string, context: string): string[] {
-  const paths = instructionsOf(dockerfile).flatMap(([instruction = "", ...words]) => {
-    if (/^RUN$/i.test(instruction)) {
-      return words.flatMap((word) => mountedPath(word, context) ?? []);
-    }
-    const from = words.find((word) => word.startsWith("--from="))?.slice("--from=".length) ?? "";
-    if (!/^(?:COPY|ADD)$/i.test(instruction) || from !== context) return [];
-    const operands = words.filter((word) => !word.startsWith("--")).join(" ");
-    const parts = operands.match(/^\[\s*"/.test(operands) ? /"[^"]*"/g : /\S+/g) ?? [];
-    return parts.slice(0, -1).map((part) => part.replace(/["']/g, ""));
-  });
+  const paths = instructionsOf(dockerfile).flatMap(([instruction = "", ...words]) =>
+    /^RUN$/i.test(instruction)
+      ? words.flatMap((word) => mountedPath(word, context) ?? [])
+      : sourcesOf([instruction, ...words], context),
+  );
   return paths.map((path) => (path.includes("$") ? "." : path));
+}
+
+/**
+ * The patterns of the paths of a context that are certain to be in the image: those that the stage
+ * `target` copies, or a stage that it is based on. Default: the last stage.
+ */
+export function shippedPathsOf(dockerfile: string, context: string, target?: string): string[] {
+  const stages = new Map<string, string[]>();
+  let paths: string[] = [];
+  for (const words of instructionsOf(dockerfile)) {
+    if (/^FROM$/i.test(words[0] ?? "")) {
+      const [, base = "", , stage] = words.filter((word) => !word.startsWith("--"));
+      paths = [...(stages.get(base.toLowerCase()) ?? [])];
+      if (stage !== undefined) stages.set(stage.toLowerCase(), paths);
+    } else if (!words.some((word) => word.startsWith("--exclude="))) {
+      paths.push(...sourcesOf(words, context).filter((path) => !path.includes("$")));
+    }
+  }
+  return target ? (stages.get(target.toLowerCase()) ?? []) : paths;
+}
+
+/** The sources of an instruction, if it is a `COPY` or `ADD` from this context. */
+function sourcesOf([instruction = "", ...words]: readonly string[], context: string): string[] {
+  const from = words.find((word) => word.startsWith("--from="))?.slice("--from=".length) ?? "";
+  if (!/^(?:COPY|ADD)$/i.test(instruction) || from !== context) return [];
+  const operands = words.filter((word) => !word.startsWith("--")).join(" ");
+  const parts = operands.match(/^\[\s*"/.test(operands) ? /"[^"]*"/g : /\S+/g) ?? [];
+  return parts.slice(0, -1).map((part) => part.replace(/["']/g, ""));
 }
 
 /** The source of an option of `RUN`, if it is a bind mount from this context. */

@@ -63,8 +63,9 @@ export async function shipBuild(shipment: ImageShipContext, source: BuildSource)
   }
 }
 
-async function chooseBuildTarget(
-  shipment: ImageShipContext,
+/** Chooses the Engine and the platform of a build. @throws Error if no Engine can build it. */
+export async function chooseBuildTarget(
+  shipment: Pick<ImageShipContext, "builders" | "notify">,
   node: BuildNode,
 ): Promise<BuildRequest> {
   const { builders, notify } = shipment;
@@ -159,7 +160,7 @@ async function buildBases(
 
 /** Chooses the platform to build for. A stored image supports only one. */
 async function choosePlatform(
-  { builders }: ImageShipContext,
+  { builders }: Pick<ImageShipContext, "builders">,
   { platform, build: { platforms: offered = [] } }: BuildSource,
 ): Promise<string | undefined> {
   if (platform !== undefined) return platform;

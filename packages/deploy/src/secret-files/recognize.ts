@@ -4,6 +4,8 @@ export interface Secret {
   readonly what: string;
   /** Whether it only looks like a secret. Projects ship such files on purpose, as for tests. */
   readonly isSuspected?: boolean;
+  /** Whether it gives access to a swarm or to its backups. */
+  readonly isOwn?: boolean;
 }
 
 /** The formats that `swarm-node` writes or reads. */
@@ -23,6 +25,11 @@ const PASSWORD = /^(?:export )?\w*(?:PASSWORD|SECRET|TOKEN|(?:API|SECRET)_KEY)=[
 const ENV_FILE = /^\.env\b|\.env$/;
 const TEMPLATE = /\.(?:example|sample|template|dist|md)$/;
 
+/** Whether a file has the name of an environment file. */
+export function hasEnvName(name: string): boolean {
+  return ENV_FILE.test(name);
+}
+
 /**
  * Recognizes a secret by the beginning of a file.
  * @param name - The name of the file, without its folder.
@@ -32,11 +39,11 @@ export function recognize(content: Buffer, name: string, isEnvFile = false): Sec
   // Without its zero bytes and its byte order mark, UTF-16 as PowerShell writes it reads as ASCII.
   const text = content.toString("latin1").replace(/^[\x80-\xff]+|\0+/g, "");
   const [, what] = FORMATS.find(([pattern]) => pattern.test(text)) ?? [];
-  if (what !== undefined) return { what };
+  if (what !== undefined) return { what, isOwn: true };
   if (TEMPLATE.test(name)) return undefined;
   if (BUCKET_KEY.test(text)) return { what: "credentials of a bucket" };
   if (PRIVATE_KEY.test(text)) return { what: "looks like a private key", isSuspected: true };
-  if ((isEnvFile || ENV_FILE.test(name)) && PASSWORD.test(text)) {
+  if ((isEnvFile || hasEnvName(name)) && PASSWORD.test(text)) {
     return { what: "seems to set a password", isSuspected: true };
   }
   return undefined;

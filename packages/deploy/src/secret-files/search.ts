@@ -20,7 +20,7 @@ import type { Deployment } from "../deployment.ts";
 import { aborted } from "../errors.ts";
 import { SECRET_SEARCH_BYTES_MAX } from "../limits.ts";
 import { ignoreAbsence, isAbsence } from "./absence.ts";
-import { recognize, type Secret } from "./recognize.ts";
+import { hasEnvName, recognize, type Secret } from "./recognize.ts";
 import { readRecordedFiles, recordOf } from "./record.ts";
 
 /** Large folders that tools fill. The keys in them are those of other projects' tests. */
@@ -35,6 +35,8 @@ export interface SecretFile extends Secret {
   readonly name: string;
   /** Whether the Compose project reads it, as a secret or for variables. */
   readonly isInProject: boolean;
+  /** Whether it is of a kind that projects commit as a sample: an environment file, or a key. */
+  readonly mayBeSample?: boolean;
 }
 
 /** What a search has found in a folder. */
@@ -74,7 +76,8 @@ export class SecretSearch {
       warn(error, credentialsFolder("", env), "the keys of your contexts"),
     );
     return new SecretSearch(signal, {
-      recorded: new Set([...recorded, ...(await realPathsOf(keys))]),
+      recorded: new Set(recorded),
+      keys: await realPathsOf(keys),
       secrets: await realPathsOf(secrets),
       loaded: await realPathsOf(files),
     });
@@ -82,7 +85,7 @@ export class SecretSearch {
 
   /** Searches a folder, except for what the rules of a `.dockerignore` exclude. */
   async find(folder: string, rules: readonly IgnoreRule[] = []): Promise<SearchResult> {
-    const { recorded, secrets, loaded } = this.#known;
+    const { secrets, loaded } = this.#known;
     // If the folder has no real path, listing it fails too.
     const root = await realpath(folder).catch(() => folder);
     const found: SecretFile[] = [];
@@ -96,17 +99,27 @@ export class SecretSearch {
       if (this.#signal.aborted) throw aborted();
       for (const name of names) {
         const path = `${root}/${name}`;
-        const isKnown = recorded.has(path) || secrets.has(path);
-        const isInProject = secrets.has(path) || loaded.has(path);
         reads += 1;
         if (reads % READS_PER_TURN === 0) await setImmediate();
         const content = this.#recognize(path, (error) => skip(name, error));
-        const use = secrets.has(path) ? "a secret of the project" : "used as a secret before";
-        const secret = isKnown && (!content || content.isSuspected) ? { what: use } : content;
-        if (secret !== undefined) found.push({ ...secret, name, isInProject });
+        const secret = this.#describe(path, content);
+        if (secret !== undefined) found.push({ ...secret, name });
       }
     }
     return { found, unreadable };
+  }
+
+  /** Combines what the content of a file shows with what is known of its path. */
+  #describe(path: string, content: Secret | undefined): Omit<SecretFile, "name"> | undefined {
+    const { recorded, keys, secrets, loaded } = this.#known;
+    const isInProject = secrets.has(path) || loaded.has(path);
+    if (content?.isOwn === true) return { ...content, isInProject };
+    if (keys.has(path)) return { what: "the key of a context", isOwn: true, isInProject };
+    const isKnown = recorded.has(path) || secrets.has(path);
+    const use = secrets.has(path) ? "a secret of the project" : "used as a secret before";
+    const secret = isKnown && (!content || content.isSuspected) ? { what: use } : content;
+    const mayBeSample = content?.isSuspected ?? (loaded.has(path) || hasEnvName(basename(path)));
+    return secret && { ...secret, isInProject, mayBeSample };
   }
 
   #recognize(path: string, onError: (error: unknown) => void): Secret | undefined {
@@ -136,6 +149,8 @@ export class SecretSearch {
 interface KnownFiles {
   /** Earlier commands have used them as secrets. */
   readonly recorded: ReadonlySet<string>;
+  /** The private keys of this user's contexts. */
+  readonly keys: ReadonlySet<string>;
   /** The sources of the project's `secrets`. */
   readonly secrets: ReadonlySet<string>;
   /** The Compose files, and those with variables or labels. */

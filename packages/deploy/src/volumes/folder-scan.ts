@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import type { Stats } from "node:fs";
 import { access, constants, lstat, readdir, stat } from "node:fs/promises";
 import { codeOf } from "@waggle/client/internal";
@@ -11,8 +10,6 @@ export interface FolderScan {
   readonly hasFiles: boolean;
   /** The first path that this user may not read. */
   readonly unreadable: string | undefined;
-  /** A fingerprint that changes when any scanned file does. */
-  readonly fingerprint: string;
 }
 
 /** The files that keep an empty folder in git. */
@@ -31,7 +28,6 @@ export function scanFolder(
 class FolderWalk {
   readonly #signal: AbortSignal;
   readonly #entriesMax: number;
-  readonly #hash = createHash("sha256");
   /** The walk appends each folder that it finds, and so reaches the upper levels first. */
   readonly #folders: Buffer[] = [];
   #bytes = 0;
@@ -55,7 +51,6 @@ class FolderWalk {
       // A folder that this user may not read can have files.
       hasFiles: isSingleFile || this.#hasFiles || this.#unreadable !== undefined,
       unreadable: this.#unreadable,
-      fingerprint: this.#hash.digest("hex"),
     };
   }
 
@@ -75,7 +70,6 @@ class FolderWalk {
   }
 
   async #record(path: Buffer, stats: Stats | undefined): Promise<void> {
-    this.#hash.update(path).update(JSON.stringify([stats?.size, stats?.mtimeMs, stats?.mode]));
     if (stats?.isDirectory() === true) this.#folders.push(path);
     if (stats?.isFile() !== true) return;
     this.#bytes += stats.size;

@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import type { StackPlanJson } from "@waggle/client";
+import type { HazardJson, StackPlanJson } from "@waggle/client";
 import type { Project } from "@waggle/compose";
 import type { Deployment } from "../deployment.ts";
 import { scanFolder } from "./folder-scan.ts";
@@ -10,34 +10,38 @@ import { scanFolder } from "./folder-scan.ts";
 const SCANNED_ENTRIES_MAX = 4;
 
 /**
- * Chooses those missing paths of the plan that the nodes create, as Compose does. Reports the
- * others.
+ * Chooses those missing paths of the plan that the nodes create, as Compose does. Each of the
+ * others is a hazard: the node would reject the new task, perhaps after the old one has stopped.
  */
 export async function chooseNewPaths(
   { emit, signal }: Deployment,
   { model }: Project,
   { NewPaths: paths = [], Data: data = [] }: StackPlanJson,
-): Promise<string[]> {
+): Promise<{ readonly created: string[]; readonly hazards: HazardJson[] }> {
   const required = Object.values({ ...model.services, ...model.jobs })
     .flatMap(({ volumes = [] }) => volumes)
     .filter(({ bind }) => bind?.create_host_path === false)
     .map(({ source = "" }) => posix.resolve("/", source));
-  const chosen: string[] = [];
+  const created: string[] = [];
+  const hazards: HazardJson[] = [];
   for (const path of paths) {
-    const notify = (message: string): void => emit({ type: "notice", subject: path, message });
-    if (required.includes(path)) {
-      notify("a node lacks this path, and `create_host_path` is false. Create it on the nodes");
-    } else if ((await scanFolder(path, signal, SCANNED_ENTRIES_MAX))?.hasFiles === true) {
-      notify(
-        "only this machine has files there, so no node creates an empty folder. Copy the files to a node, or mount them by a relative path",
+    const stop = (why: string): void => {
+      const Message = `A node lacks ${path}, and would reject the tasks that mount it. ${why}.`;
+      hazards.push({ Code: "missing-path", Message });
+    };
+    if (required.includes(path)) stop("`create_host_path` is false, so create it on the nodes");
+    else if ((await scanFolder(path, signal, SCANNED_ENTRIES_MAX))?.hasFiles === true) {
+      stop(
+        "Only this machine has files there. Copy them to a node, or mount them by a relative path",
       );
     } else {
-      chosen.push(path);
+      created.push(path);
       // The plan shows the others with their node.
       if (!data.some(({ Name }) => Name === path)) {
-        notify("no node has files there, so tasks get an empty folder");
+        const message = "no node has files there, so tasks get an empty folder";
+        emit({ type: "notice", subject: path, message });
       }
     }
   }
-  return chosen;
+  return { created, hazards };
 }

@@ -1,15 +1,20 @@
 import { isDeepStrictEqual } from "node:util";
-import type { StackDataJson, StackPlanJson } from "@waggle/client";
+import type { HazardJson, StackDataJson, StackPlanJson } from "@waggle/client";
 import { messageOf } from "@waggle/client/internal";
 import type { Project } from "@waggle/compose";
-import { type FolderVolume, translateProject, type Translation } from "@waggle/compose/stack";
+import {
+  type DeployedResources,
+  type FolderVolume,
+  translateProject,
+  type Translation,
+} from "@waggle/compose/stack";
 import { type Deployment, readDeployed, repeatWhileDown } from "../deployment.ts";
 import { aborted, DeployError } from "../errors.ts";
 import type { FolderPlan, VolumeFill } from "../events.ts";
-import { warnOfSecretsInVolume } from "../secret-files/warn.ts";
+import { listGitFiles } from "../git-files.ts";
+import { secretsInVolume } from "../secret-files/hazards.ts";
 import { awaitImport, fillVolume } from "./fill.ts";
 import { FolderReader } from "./folder-reader.ts";
-import { LocalChanges } from "./local-changes.ts";
 import { chooseNewPaths } from "./new-paths.ts";
 import { type FolderScan, scanFolder } from "./folder-scan.ts";
 
@@ -18,9 +23,22 @@ export interface TranslatedProject extends Project {
   readonly translation: Translation;
 }
 
+/** Translates a project. Git tells which of its folders are code. */
+export function translateWithGit(
+  deployment: Deployment,
+  project: Project,
+  deployed: DeployedResources,
+): Promise<Translation> {
+  return translateProject(project, deployed, {
+    listGitFiles: (path) => listGitFiles(deployment, project.directory, path),
+  });
+}
+
 /** The folders' part of a plan. */
 export interface PreparedFolders {
   readonly folders: FolderPlan;
+  /** The harmful steps that only this machine knows of. */
+  readonly hazards: readonly HazardJson[];
   /** The paths of the host that the nodes create. */
   readonly newPaths?: readonly string[] | undefined;
   /** Fills the volumes. Call it when the user has agreed, and before the submission. */
@@ -61,37 +79,40 @@ export class VolumeSeeder {
   }
 
   /**
-   * Plans which folders seed which volumes, without changing anything.
-   * @throws DeployError if a folder's files would be left behind.
+   * Plans what a deployment does with folders and host paths, without changing anything.
+   * @throws DeployError if a new volume cannot get the files of its folder.
    */
-  async plan(
-    plan: StackPlanJson,
-    volumes: readonly FolderVolume[] = this.#project.translation.volumes,
+  async plan(plan: StackPlanJson): Promise<PreparedFolders> {
+    const { translation } = this.#project;
+    const fills = await this.planFills(plan, translation.volumes);
+    const paths = await chooseNewPaths(this.#deployment, this.#project, plan);
+    const hazards = [...translation.hazards, ...fills.hazards, ...paths.hazards];
+    return { ...fills, newPaths: paths.created, hazards };
+  }
+
+  /** The part of {@link plan} that concerns these volumes. */
+  async planFills(
+    { Data: data }: StackPlanJson,
+    volumes: readonly FolderVolume[],
   ): Promise<PreparedFolders> {
-    const { Data: data } = plan;
     await this.#requireSameVolumes();
-    const { leftVolumes } = this.#project.translation;
-    const changes = new LocalChanges(this.#deployment);
     const planned: ScannedFill[] = [];
-    const kept: FolderVolume[] = [];
+    const hazards: HazardJson[] = [];
     for (const folder of volumes.filter(({ isFilled }) => isFilled)) {
       const place = data?.find(({ Kind, Name }) => Kind === "volume" && Name === folder.name);
-      if (hasData(folder, place)) {
-        kept.push(folder);
-        continue;
-      }
-      const fill = await this.#planFill(folder, place, changes);
-      if (fill !== undefined) planned.push(fill);
+      const fill = hasData(folder, place) ? undefined : await this.#planFill(folder, place);
+      if (fill !== undefined) {
+        planned.push(fill);
+        hazards.push(...(await secretsInVolume(this.#deployment, this.#project, folder)));
+      } else if (folder.changeHazard !== undefined) hazards.push(folder.changeHazard);
     }
-    await changes.report(kept);
     return {
-      folders: { fills: planned.map(({ fill }) => fill), leftVolumes },
-      newPaths: await chooseNewPaths(this.#deployment, this.#project, plan),
+      folders: { fills: planned.map(({ fill }) => fill) },
+      hazards,
       execute: async () => {
         for (const { fill, scan } of planned) {
           await fillVolume(this.#deployment, fill, this.#reader.read(fill.folder, scan));
         }
-        await changes.save();
       },
     };
   }
@@ -107,7 +128,7 @@ export class VolumeSeeder {
     const hasMounted = sources.some((source) => source.kind === "folder" && source.mounted);
     if (!hasMounted && own.length === 0) return;
     const deployed = await repeatWhileDown(this.#deployment, () => readDeployed(this.#deployment));
-    const current = await translateProject(this.#project, deployed);
+    const current = await translateWithGit(this.#deployment, this.#project, deployed);
     if (isDeepStrictEqual(volumeNamesOf(current), volumeNamesOf(translation))) return;
     throw new DeployError(
       "conflict",
@@ -119,16 +140,13 @@ export class VolumeSeeder {
   async #planFill(
     folder: FolderVolume,
     place: StackDataJson | undefined,
-    changes: LocalChanges,
   ): Promise<ScannedFill | undefined> {
     const { name, shown, path } = folder;
     try {
-      await changes.record(folder);
       const scan = await scanFolder(path, this.#deployment.signal, Infinity);
       if (scan === undefined) return undefined;
       const node = nodeFor(folder, scan, place);
       if (node === undefined) return undefined;
-      await warnOfSecretsInVolume(this.#deployment, this.#project, folder);
       const bytes = await this.#reader.measure(folder, scan);
       return { fill: { folder, node, bytes }, scan };
     } catch (cause) {
@@ -145,8 +163,10 @@ function hasData({ isNew }: FolderVolume, place: StackDataJson | undefined): boo
   return !place.StartsEmpty || place.OtherNodes.length > 0;
 }
 
-function volumeNamesOf({ volumes, leftVolumes }: Translation): object {
-  return { used: volumes.map(({ name }) => name), left: leftVolumes.map(({ name }) => name) };
+/** The volumes that the stack gets, and in the hazards those that it leaves. */
+function volumeNamesOf({ volumes, hazards }: Translation): object {
+  const left = hazards.filter(({ Code }) => Code === "data-replaced");
+  return { used: volumes.map(({ name }) => name), left };
 }
 
 /**

@@ -22,6 +22,13 @@ test("nodes create no path that the file requires, or at which this machine has 
   });
   const NewPaths = ["missing", "kept", "required", "full", "file"].map((name) => `${here}/${name}`);
   const plan = { NewPaths, Data: [{ Name: NewPaths[0] }] } as unknown as StackPlanJson;
-  expect(await chooseNewPaths(deployment, project, plan)).toEqual(NewPaths.slice(0, 2));
-  expect(events).toMatchObject(NewPaths.slice(1).map((subject) => ({ type: "notice", subject })));
+  const { created, hazards } = await chooseNewPaths(deployment, project, plan);
+  expect(created).toEqual(NewPaths.slice(0, 2));
+  expect(events).toMatchObject([{ type: "notice", subject: NewPaths[1] }]);
+  expect(hazards).toEqual(
+    NewPaths.slice(2).map((path) => ({
+      Code: "missing-path",
+      Message: expect.stringContaining(path) as string,
+    })),
+  );
 });

@@ -2,13 +2,12 @@ import { chmod, link, symlink, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
-import type { Client, StackDataJson, StackPlanJson } from "@waggle/client";
+import type { Client, PinnedVolumeJson, StackDataJson, StackPlanJson } from "@waggle/client";
 import { loadProject } from "@waggle/compose";
 import { translateProject } from "@waggle/compose/stack";
 import { extract } from "tar-stream";
 import { expect, onTestFinished, test } from "vitest";
 import { createDeployment } from "../../src/deployment.ts";
-import type { DeployEvent } from "../../src/events.ts";
 import { FolderReader } from "../../src/volumes/folder-reader.ts";
 import { VolumeSeeder } from "../../src/volumes/volume-seeder.ts";
 import { folderWith } from "../shipping.ts";
@@ -18,30 +17,30 @@ const COMPOSE = 'name: shop\nservices: { db: { image: a, volumes: ["./data:/data
 async function setup(files: Record<string, string> = { "data/rows": "old" }) {
   const directory = await folderWith({ "compose.yaml": COMPOSE, ...files });
   const home = await folderWith();
-  const events: DeployEvent[] = [];
   const imports: { name: string; options: unknown; entries: string[] }[] = [];
   const env = { HOME: home, PATH: process.env["PATH"], DOCKER_HOST: `unix://${home}/engine.sock` };
+  const deployed = { name: "", services: [], volumes: [] as { Name: string }[] };
   const services = { list: () => Promise.resolve([]) };
   const volumes: Partial<Client["volumes"]> = {
     import: async (name, archive, options) => {
       imports.push({ name, options, entries: await list(await buffer(archive)) });
       return { Name: name, Services: [], FormerNodes: [], Copies: [] };
     },
-    list: () => Promise.resolve([]),
+    list: () => Promise.resolve(deployed.volumes as PinnedVolumeJson[]),
     waitForMove: (begun) => Promise.resolve(begun),
   };
   const client = { volumes, services } as unknown as Client;
   const deployment = createDeployment(client, "shop", {
     env,
-    onEvent: (event) => events.push(event),
   });
   /** Plans with this place for the volume. `null`: the managers say nothing about data. */
   const plan = async (place: Partial<StackDataJson> | null = {}) => {
     const project = await loadProject({ directory });
-    const translation = await translateProject(project);
+    const translation = await translateProject(project, deployed);
     const data = new VolumeSeeder(deployment, { ...project, translation });
     onTestFinished(() => data.close());
     const Name = translation.volumes[0]!.name;
+    deployed.name = Name;
     const Node = { ID: "id1", Hostname: "host1" };
     const usual = { Kind: "volume", Name, Services: [], Pinned: true, Node, OtherNodes: [] };
     const Data = place === null ? undefined : [{ ...usual, StartsEmpty: true, ...place }];
@@ -59,7 +58,7 @@ async function setup(files: Record<string, string> = { "data/rows": "old" }) {
     await new Promise<void>((resolve) => server.listen(join(home, "engine.sock"), resolve));
     onTestFinished(() => void server.close());
   };
-  return { data: join(directory, "data"), env, deployment, events, imports, plan, startEngine };
+  return { data: join(directory, "data"), env, deployment, deployed, imports, plan, startEngine };
 }
 
 async function list(archive: Buffer): Promise<string[]> {
@@ -116,17 +115,15 @@ test.each([
   expect(imports).toEqual([]);
 });
 
-test("a later change of the folder gets a notice, until a plan is carried out", async () => {
-  const { data, events, plan } = await setup();
-  await (await plan()).execute();
-  const notices = () => events.filter(({ type }) => type === "folder-changed");
-  await plan({ StartsEmpty: false });
-  expect(notices()).toHaveLength(0);
+test("a change of the folder is a hazard, unless the volume is filled anew", async () => {
+  const { data, deployed, plan } = await setup();
+  await plan();
+  deployed.volumes.push({ Name: deployed.name });
   await writeFile(join(data, "rows"), "newer");
-  await plan({ StartsEmpty: false });
-  await (await plan({ StartsEmpty: false })).execute();
-  await plan({ StartsEmpty: false });
-  expect(notices()).toHaveLength(2);
+  expect((await plan({ StartsEmpty: false })).hazards).toMatchObject([
+    { Code: "files-left-behind" },
+  ]);
+  expect(await plan()).toMatchObject({ hazards: [], folders: { fills: [{}] } });
 });
 
 test.each([
@@ -160,14 +157,17 @@ test("a folder that this user may not read stops the deployment without an Engin
   const { data, deployment } = await setup();
   const reader = new FolderReader(data, deployment);
   const folder = { name: "a", path: data, shown: "./data", isNew: true, isFilled: true };
-  const scan = { bytes: 0, hasFiles: true, unreadable: data, fingerprint: "" };
+  const scan = { bytes: 0, hasFiles: true, unreadable: data };
   await expect(reader.measure(folder, scan)).rejects.toThrow(/you may not read .*deploy as root/);
 });
 
-test("a key in a folder is named before it fills a volume", async () => {
-  const { events, plan } = await setup({ "data/backup.key": `SWMKEY-1-${"k".repeat(43)}` });
-  await plan({ StartsEmpty: false });
-  expect(events.filter(({ type }) => type === "warning")).toEqual([]);
-  await plan();
-  expect(JSON.stringify(events)).toContain("enter the volume: data/backup.key");
+test("a key in a folder that would fill a volume is a hazard", async () => {
+  const { plan } = await setup({ "data/backup.key": `SWMKEY-1-${"k".repeat(43)}` });
+  expect((await plan({ StartsEmpty: false })).hazards).toEqual([]);
+  expect((await plan()).hazards).toEqual([
+    {
+      Code: "secret-file",
+      Message: expect.stringContaining("enter the volume: data/backup.key") as string,
+    },
+  ]);
 });

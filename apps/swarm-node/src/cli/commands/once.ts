@@ -9,6 +9,7 @@ import {
 } from "@waggle/client";
 import type { Notice } from "@waggle/compose";
 import { isNotFound, onAbort } from "@waggle/client/internal";
+import { hazardOptions } from "../../deploy/hazards.ts";
 import { codeOf } from "../../errors.ts";
 import type { CliIo } from "../../io/cli-io.ts";
 import { describeError, oneLine, useCliTerms } from "../../io/output.ts";
@@ -24,6 +25,7 @@ interface OnceFlags {
   readonly entrypoint?: readonly string[];
   /** Whether to allocate a TTY. Default: if stdin and stdout are terminals. */
   readonly tty?: boolean;
+  readonly accept?: readonly string[];
 }
 
 const INTERRUPTED_EXIT_CODE = 130;
@@ -51,6 +53,10 @@ export function addOnceCommand(program: CliCommand, io: CliIo): void {
     .option("--entrypoint <command>", "override the image's entrypoint", splitWords)
     .option("-t, --tty", "allocate a pseudo-TTY (default: if input and output are terminals)")
     .option("-T, --no-tty", "do not allocate a pseudo-TTY")
+    .listOption(
+      "--accept <code>",
+      "accept the hazards with this code, such as secret-file (repeatable)",
+    )
     .addOption(accepted("-i, --interactive"))
     .addOption(accepted("--rm"))
     .addOption(accepted("--no-deps"))
@@ -127,6 +133,7 @@ async function findService(
   const isOwn = ({ message }: Notice): boolean => message.includes(path);
   const Stack = await withProgress(project.model.name, { ...io, out: io.err }, (print) =>
     shipService(client, project, Service, {
+      ...hazardOptions(command.opts<OnceFlags>(), io),
       env: io.env,
       signal: io.signal,
       onEvent: (event) =>

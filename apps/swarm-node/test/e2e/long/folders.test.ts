@@ -42,8 +42,8 @@ test(
       const env = { DOCKER_HOST: `unix://${host.engineSocket}`, XDG_CACHE_HOME: cwd, NEW };
       return startCommand(command, line, { cwd, env, input }).result;
     };
-    const deploy = async (): Promise<string> => {
-      const { code, stdout, stderr } = await run(["deploy", "--yes"]);
+    const deploy = async (...options: string[]): Promise<string> => {
+      const { code, stdout, stderr } = await run(["deploy", "--yes", ...options]);
       expect(code, stderr).toBe(0);
       return stdout + stderr;
     };
@@ -66,7 +66,11 @@ test(
     expect(await host.run(["cat", join(NEW, "notes.db")])).toBe("first\nsecond\n");
 
     await writeFile(join(data, "rows"), "local\n");
-    expect(await deploy()).toMatch(/No changes[^]*volume import shop_data-\w+ --replace/);
+    const stopped = await run(["deploy", "--yes"]);
+    expect(stopped.code).toBe(1);
+    expect(stopped.stdout + stopped.stderr).toContain("files-left-behind: ./data has changed");
+    expect(await deploy("--accept=files-left-behind")).not.toContain("restarts");
+    expect(await deploy()).toContain("No changes");
     expect(await inTask("site", "cat /rows")).toBe("old\nnew\n");
 
     // The service of a profile shares the volume, and its first command fills a volume of its own.

@@ -1,13 +1,13 @@
 // Decides what each relative path becomes: first `x-folders`, then what it became earlier, and last
 // a guess.
-import type { Stats } from "node:fs";
-import { readdir } from "node:fs/promises";
 import { basename, dirname, relative } from "node:path";
 import type { Project } from "../../model/project.ts";
 import type { Mount } from "../../model/service.ts";
 import type { Diagnostics } from "../diagnostics.ts";
 import type { FolderVolume } from "../translation.ts";
 import { choicesOf, type FolderChoice } from "./choices.ts";
+import type { FolderContents } from "./contents.ts";
+import { isDataFile, isDataFolder } from "./guess.ts";
 import type { MountHistory } from "./history.ts";
 import {
   isInside,
@@ -19,42 +19,7 @@ import {
   type RelativeMount,
   relativeMountsOf,
 } from "./paths.ts";
-
-// Guesses whether a folder holds data, if neither `x-folders` nor an earlier deployment decides it.
-// A wrong guess drops no file, and has a notice.
-
-const DATA_NAME =
-  /(?:(?<!meta|test)data|\b(?:db|database|storage|state|volumes?|uploads?|downloads|media|logs?|cache|tmp|backups?|letsencrypt))$/i;
-
-/**
- * Matches the names of folders whose files people edit. For these, the folder's owner and mount
- * target do not matter.
- */
-const CODE_NAME =
-  /\b(?:src|site|static|public|dist|templates|scripts|migrations|dashboards|provisioning|conf\.d)$/i;
-
-/** Databases, logs, and the certificates of Traefik. */
-const DATA_FILE_NAME = /(?:\.(?:db|sqlite3?|log)|^acme\.json)$/i;
-
-/**
- * Whether the application evidently writes to this mount. `owner` is the uid that owns the project
- * folder.
- */
-async function isData(
-  { source = "", target = "", read_only: isReadOnly }: Mount,
-  stats: Stats,
-  owner: number | undefined,
-): Promise<boolean> {
-  if (isReadOnly === true) return false;
-  const names = await readdir(source).catch(() => []);
-  if (names.every((name) => /^\.(?:git)?(?:keep|ignore)$/.test(name))) return true;
-  if (CODE_NAME.test(basename(source))) return false;
-  // A folder that the Engine or a container made belongs to another user.
-  if (stats.uid !== owner || /^\/var\/(?:lib|log)\//.test(target)) return true;
-  if (target === "/config" && names.some((name) => /\.(?:db|sqlite3?)$/.test(name))) return true;
-  const isSetup = /^\/(?:etc\/|docker-entrypoint)/.test(target) && !target.includes("letsencrypt");
-  return !isSetup && [source, target].some((path) => DATA_NAME.test(basename(path)));
-}
+import { compareFolder, type Comparison } from "./snapshots.ts";
 
 /** How a project path is stored on the nodes, and why. */
 export type PathStorage = { readonly reason: "chosen" | "earlier" | "guessed" } & (
@@ -70,11 +35,19 @@ export class ProjectFolders {
   readonly history: MountHistory;
   readonly uses: readonly RelativeMount[];
   readonly #project: Project;
+  readonly #contents: FolderContents;
   readonly #choices: ReadonlyMap<string, FolderChoice>;
   readonly #storageByPath = new Map<string, PathStorage>();
+  readonly #comparisons = new Map<string, Comparison>();
 
-  private constructor(project: Project, history: MountHistory, root: Diagnostics) {
+  private constructor(
+    project: Project,
+    history: MountHistory,
+    contents: FolderContents,
+    root: Diagnostics,
+  ) {
     this.#project = project;
+    this.#contents = contents;
     this.history = history;
     this.uses = relativeMountsOf(project);
     this.#choices = choicesOf(project, this.uses, root);
@@ -83,9 +56,10 @@ export class ProjectFolders {
   static async decide(
     project: Project,
     history: MountHistory,
+    contents: FolderContents,
     root: Diagnostics,
   ): Promise<ProjectFolders> {
-    const folders = new ProjectFolders(project, history, root);
+    const folders = new ProjectFolders(project, history, contents, root);
     const { uses } = folders;
     // The service that made a volume of an outer or inner folder may be gone.
     const paths = new Set(uses.flatMap((use) => [use.path, ...history.volumesInside(use)]));
@@ -93,6 +67,15 @@ export class ProjectFolders {
     for (const path of [...paths].sort()) {
       const storage = await folders.#decide(path, [...paths]);
       if (storage !== undefined) folders.#storageByPath.set(path, storage);
+    }
+    const chosen = [...folders.#choices.keys()];
+    for (const volume of folders.volumes.filter(({ path }) => !chosen.includes(path))) {
+      const inner = chosen.filter((path) => isInside(volume.path, path));
+      const isExempt = (file: string) => inner.some((path) => pathWithin(path, file) !== undefined);
+      folders.#comparisons.set(
+        volume.path,
+        await compareFolder(volume, history, contents, isExempt),
+      );
     }
     return folders;
   }
@@ -102,6 +85,21 @@ export class ProjectFolders {
     return [...this.#storageByPath].flatMap(([path, storage]) =>
       storage.kind === "volume" && storage.volume.path === path ? storage.volume : [],
     );
+  }
+
+  /** Whether the folder of a volume has other files than earlier deployments saw. */
+  isChanged({ path }: FolderVolume): boolean {
+    return this.#comparisons.get(path)?.isChanged === true;
+  }
+
+  /** What a service records about the volumes that it reaches by its mounts, by their folders. */
+  snapshotsOf(key: string): [string, string][] {
+    const paths = this.uses.filter((use) => use.key === key).map(({ path }) => path);
+    return [...this.#comparisons]
+      .filter(([own]) =>
+        paths.some((path) => path === own || isInside(path, own) || isInside(own, path)),
+      )
+      .map(([path, { snapshot }]) => [displayPath(this.#project, path), snapshot]);
   }
 
   storageOf(path: string): PathStorage {
@@ -148,7 +146,11 @@ export class ProjectFolders {
     const uses = this.uses.filter((use) => use.path === path);
     const isInVolume = this.#mountedVolumeOf(path) !== undefined;
     if (choice === undefined && !isInVolume && this.history.isSentAsFiles(path, uses)) {
-      return { kind: "files", reason: "earlier" };
+      // A folder without files has only had readers. Its first writer may come later.
+      const isWritten = uses.some(({ mount }) => mount.read_only !== true);
+      const getsWriter =
+        isWritten && this.history.wasEmpty(path) && (await this.#holdsData(path, uses));
+      if (!getsWriter) return { kind: "files", reason: "earlier" };
     }
     const reason = choice === undefined ? "guessed" : "chosen";
     const stats = await tryStat(path);
@@ -168,16 +170,26 @@ export class ProjectFolders {
         choice === undefined ? uses.some((use) => this.#writesData(use)) : choice === "volume";
       return isVolume ? { ...this.#fileVolume(path), reason } : { kind: "files", reason };
     }
-    const owner = (await tryStat(this.#project.directory))?.uid;
-    // Whatever its name, the project itself is code.
-    const isProject = pathWithin(path, this.#project.directory) !== undefined;
-    const guesses = uses.map(
-      async ({ mount }) => stats === undefined || isData(mount, stats, owner),
-    );
-    const holdsData = (await Promise.all(guesses)).includes(true) && !isProject;
-    if (!isFolder || (choice === undefined && !holdsData)) return { kind: "files", reason };
+    if (!isFolder || (choice === undefined && !(await this.#holdsData(path, uses)))) {
+      return { kind: "files", reason };
+    }
     const isAround = all.some((each) => isInside(path, each) && this.history.volumeOf(each));
     return { ...this.#ownVolume(path, nameOfPath(this.#project, path, isAround)), reason };
+  }
+
+  /** Guesses whether the services write to a folder. */
+  async #holdsData(path: string, uses: readonly RelativeMount[]): Promise<boolean> {
+    // Whatever its name, the project itself is code.
+    if (pathWithin(path, this.#project.directory) !== undefined) return false;
+    const stats = await tryStat(path);
+    if (stats === undefined) {
+      return this.uses.some(
+        (use) => use.mount.read_only !== true && pathWithin(path, use.path) !== undefined,
+      );
+    }
+    const owner = (await tryStat(this.#project.directory))?.uid;
+    const guesses = uses.map(({ mount }) => isDataFolder(mount, owner, this.#contents));
+    return stats.isDirectory() && (await Promise.all(guesses)).includes(true);
   }
 
   /**
@@ -187,7 +199,7 @@ export class ProjectFolders {
   #writesData({ key, path, mount }: RelativeMount): boolean {
     const { image, deploy } = this.#project.model.services[key] ?? {};
     if (image === "process" || deploy?.mode?.startsWith("global") === true) return false;
-    return mount.read_only !== true && DATA_FILE_NAME.test(basename(path));
+    return mount.read_only !== true && isDataFile(path);
   }
 
   #fileVolume(path: string) {

@@ -22,6 +22,9 @@ export const FOLDERS_LABEL = "waggle.folders";
 /** On a service: those of its folders that held no file, as a JSON list. */
 export const EMPTY_FOLDERS_LABEL = "waggle.empty-folders";
 
+/** On a service: what the folders of its volumes held, as a JSON object. See `snapshots.ts`. */
+export const SNAPSHOTS_LABEL = "waggle.folder-snapshots";
+
 /** Looks up how the deployed stack mounts the project's paths. */
 export class MountHistory {
   readonly #project: Project;
@@ -90,6 +93,28 @@ export class MountHistory {
   /** The id of the node that a volume is pinned to. */
   nodeOf(volume: string): string | undefined {
     return this.#deployed.volumes.find(({ Name }) => Name === volume)?.Node?.ID;
+  }
+
+  /** When the volume last got its data or its node. Zero if that is not known. */
+  filledAtMs(volume: string): number {
+    const since = this.#deployed.volumes.find(({ Name }) => Name === volume)?.Since;
+    return since === undefined ? 0 : Date.parse(since);
+  }
+
+  /** What a deployed service has recorded about the files in the folder of a volume. */
+  snapshotOf(path: string): string | undefined {
+    const key = `${JSON.stringify(displayPath(this.#project, path))}:"`;
+    const labels = this.#deployed.services.map(({ Labels }) => Labels?.[SNAPSHOTS_LABEL] ?? "");
+    return labels
+      .find((label) => label.includes(key))
+      ?.split(key)[1]
+      ?.split('"')[0];
+  }
+
+  /** Whether a service has a mount at this target. */
+  hasMountAt(service: string, target: string): boolean {
+    const { Mounts = [] } = this.#specOf(service)?.TaskTemplate.ContainerSpec ?? {};
+    return Mounts.some(({ Target }) => Target === escapeTemplate(target));
   }
 
   /** The mounts of a volume in all services, or in the named one. */

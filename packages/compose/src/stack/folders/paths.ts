@@ -1,6 +1,6 @@
 // The relative bind mounts of a project, and the names that follow from their paths.
 import type { Stats } from "node:fs";
-import { readdir, stat } from "node:fs/promises";
+import { lstat, readdir, stat } from "node:fs/promises";
 import { join, posix, relative, sep } from "node:path";
 import type { Project } from "../../model/project.ts";
 import type { Mount } from "../../model/service.ts";
@@ -80,6 +80,11 @@ export function isInside(folder: string, path: string): boolean {
 /** Stats a path. An inaccessible path counts as missing: only a container can have made it so. */
 export function tryStat(path: string): Promise<Stats | undefined> {
   return stat(path).catch(() => undefined);
+}
+
+/** Stats an entry of a folder, or with an empty name the path itself. Follows only that link. */
+export function statIn(path: string, name: string): Promise<Stats | undefined> {
+  return name === "" ? tryStat(path) : lstat(join(path, name)).catch(() => undefined);
 }
 
 /**

@@ -6,6 +6,7 @@ import type { Project } from "../../model/project.ts";
 import type { Mount } from "../../model/service.ts";
 import type { Diagnostics } from "../diagnostics.ts";
 import { escapeTemplate, serviceName } from "../text.ts";
+import type { FolderContents } from "./contents.ts";
 import type { MountHistory } from "./history.ts";
 import { pathWithin, displayPath, tryStat } from "./paths.ts";
 
@@ -25,6 +26,7 @@ interface PwdMount {
 export async function withPwdMounts(
   project: Project,
   history: MountHistory,
+  contents: FolderContents,
   root: Diagnostics,
 ): Promise<Project> {
   const mounts = await findPwdMounts(project, history, root);
@@ -33,10 +35,18 @@ export async function withPwdMounts(
   for (const { mount, report, local, deployed } of mounts) {
     const kept = deployed ?? sharedPathOf(local, mounts);
     sources.set(mount, kept ?? local);
-    if (kept === undefined) relatives.add([...report.path, "source"].join("/"));
-    else {
+    if (kept === undefined) {
+      relatives.add([...report.path, "source"].join("/"));
+      continue;
+    }
+    const advice = `To keep it, write that path. To use the files of this machine instead, write ${displayPath(project, local)}`;
+    if ((await contents.inGit(local))?.tracked.length) {
+      report.refuse(
+        `the stack mounts ${kept} of the nodes, which does not get the files that Git tracks here. ${advice}`,
+      );
+    } else if (deployed === undefined || (await contents.untracked(local)).length > 0) {
       report.notice(
-        `${kept} stays a path of the nodes, because the stack may have data there. To keep it, write that path. To use the files of this machine instead, write ${displayPath(project, local)}`,
+        `${kept} stays a path of the nodes, because the stack may have data there. ${advice}`,
       );
     }
   }

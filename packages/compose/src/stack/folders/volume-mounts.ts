@@ -110,15 +110,27 @@ export async function innerMounts(
           ...(await wholeVolume(context, volume)),
         });
       }
-      if (why === undefined && folders.history.mountsOf(volume.name, context.name).length > 0) {
-        continue;
-      }
+      const { history } = folders;
+      const isMounted = history.mountsOf(volume.name, context.name).length > 0;
       const subject = `${volume.shown} lies within ${displayPath(project, path)}`;
-      report.notice(
-        why === undefined
-          ? `${subject}, so its volume ${volume.name} is mounted at ${place}, and the service runs on the node of that volume`
-          : `${subject}, but ${place} does not show the files of its volume ${volume.name}: ${why}`,
-      );
+      if (why === undefined) {
+        if (isMounted) continue;
+        report.notice(
+          `${subject}, so its volume ${volume.name} is mounted at ${place}, and the service runs on the node of that volume`,
+        );
+      } else if (
+        history.mountsOf(volume.name).length === 0 ||
+        !history.hasMountAt(context.name, target)
+      ) {
+        const text = `${subject}, but ${place} does not show the files of its volume ${volume.name}: ${why}`;
+        // A process mounts its project to run it. A container may be there to copy the data.
+        if (!context.isProcess) {
+          report.hazard(
+            "files-left-behind",
+            `${text}. If the service needs them, mount ${volume.shown} itself`,
+          );
+        } else if (volume.isNew || !history.hasService(context.name)) report.notice(text);
+      }
     }
   }
   return inner;

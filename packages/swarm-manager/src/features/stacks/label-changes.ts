@@ -16,6 +16,7 @@ const DERIVED: Readonly<Record<string, string>> = {
   "waggle.folders": "the list of its mounted folders",
   "waggle.empty-folders": "the list of its empty folders",
   "waggle.inferred-order": "how its update order is chosen",
+  "waggle.folder-snapshots": "the record of the local files of its volumes",
   "waggle.may-complete": "whether it may exit after a one-time setup",
 };
 
