@@ -40,6 +40,7 @@ export type {
   Resource,
   VariableOverride,
   VariableReference,
+  BlankVariable,
   Volume,
 } from "./model/project.ts";
 export type {

@@ -8,6 +8,7 @@ import {
   NOTICES_MAX,
   VALUES_MAX,
 } from "./limits.ts";
+import type { BlankVariable } from "./model/project.ts";
 import { isScalar, type Node } from "./tree.ts";
 
 /**
@@ -17,6 +18,7 @@ import { isScalar, type Node } from "./tree.ts";
 export class LoadContext {
   /** Whether a file refers to a variable that is not set and has no default. */
   lacksVariable = false;
+  readonly blanks: BlankVariable[] = [];
   readonly #fileSystem: FileSystem;
   readonly #contents = new Map<string, Uint8Array>();
   readonly #notices = new Map<string, Notice>();

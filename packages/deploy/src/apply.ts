@@ -56,6 +56,8 @@ export async function applyToStack(
     readonly source?: RevisionSourceJson | undefined;
     /** The folder from which `source` was read. */
     readonly directory?: string;
+    /** The hazards that the managers cannot see. They are decided together with the plan's. */
+    readonly ownHazards?: readonly HazardJson[];
   },
 ): Promise<DeployResult> {
   const { stack, dryRun, emit, signal, env } = deployment;
@@ -71,6 +73,7 @@ export async function applyToStack(
   await deployment.requireAccepted([
     ...(await hazardsOfCommit(deployment, plan, source?.Commit, options.directory)),
     ...prepared.hazards,
+    ...(options.ownHazards ?? []),
     ...hazards,
   ]);
   if (dryRun) return { stack, plan };

@@ -11,6 +11,7 @@ import { translateProject, type Translation } from "@waggle/compose/stack";
 import { applyToStack, type DeployResult } from "./apply.ts";
 import { isDigest } from "./artifacts/names.ts";
 import type { ShipOptions } from "./artifacts/ship-context.ts";
+import { blankVariableHazards } from "./blank-variables.ts";
 import { type Deployment, createDeployment, readDeployed, repeatWhileDown } from "./deployment.ts";
 import { ImageDetails } from "./images/image-details.ts";
 import type { DeployOptions } from "./options.ts";
@@ -40,13 +41,20 @@ export async function deployProject(
   const reading = readRevisionSource(deployment, { directory, message });
   const translated = await translate(deployment, project);
   const spec = await shipProject(deployment, translated);
+  const ownHazards = blankVariableHazards(project, translated.running, spec);
   const source = await reading;
   const timeout = timeoutMs === undefined ? undefined : Math.round(timeoutMs * 1e6);
   const request = { Spec: spec, OnFailure: onFailure, Timeout: timeout };
   const data = new VolumeSeeder(deployment, translated);
   try {
     await data.settle();
-    return await applyToStack(deployment, request, { ...options, data, source, directory });
+    return await applyToStack(deployment, request, {
+      ...options,
+      data,
+      source,
+      directory,
+      ownHazards,
+    });
   } catch (error) {
     throw withSourceLocation(error, translated.translation);
   } finally {

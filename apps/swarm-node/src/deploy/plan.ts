@@ -5,7 +5,6 @@ import type {
   StackDataJson,
   StackPlanJson,
 } from "@waggle/client";
-import type { Project } from "@waggle/compose";
 import type { DeployResult, FolderPlan, VolumeFill } from "@waggle/deploy";
 import { counted, renderLines, sizeText } from "../io/output.ts";
 import { sourceText } from "../io/revisions.ts";
@@ -199,27 +198,4 @@ export async function describeNewVolumes(
     );
   }
   return renderLines(lines);
-}
-
-/**
- * Warns of volumes with a fixed `name` that another stack has created: staging would write to the
- * data of production.
- */
-export async function describeSharedVolumes(
-  { volumes }: { readonly volumes: Pick<Client["volumes"], "list"> },
-  { model }: Pick<Project, "model">,
-): Promise<string> {
-  const fixed = Object.entries(model.volumes ?? {})
-    .filter(([key, { name, external }]) => external !== true && name !== `${model.name}_${key}`)
-    .map(([, { name }]) => name);
-  // If no manager answers, the deployment reports that.
-  const pins = fixed.length === 0 ? [] : await volumes.list().catch(() => []);
-  return renderLines(
-    pins
-      .filter(({ Name, Stack = model.name }) => fixed.includes(Name) && Stack !== model.name)
-      .map(
-        ({ Name, Stack }) =>
-          `Warning: the volume ${Name} belongs to the stack ${Stack}, and ${model.name} would use the same data. For data of its own, remove the volume's \`name\`. To share it, write \`external: true\`.`,
-      ),
-  );
 }

@@ -18,7 +18,7 @@ import { printRiskSummary } from "../io/risk-summary.ts";
 import type { StackIo } from "./addresses.ts";
 import { hazardOptions } from "./hazards.ts";
 import type { JsonReport } from "./json-report.ts";
-import { describeNewVolumes, describeRestoredData, describeSharedVolumes } from "./plan.ts";
+import { describeNewVolumes, describeRestoredData } from "./plan.ts";
 import { withProgress } from "./live-progress.ts";
 import { createProgressPrinter } from "./progress.ts";
 import { reportAddresses } from "./report-addresses.ts";
@@ -62,9 +62,6 @@ export async function runDeploy(
   const project = await readForDeployment(client, files);
   const { name } = project.model;
   if (io.report) io.report.stack = name;
-  const shared = await describeSharedVolumes(client, project);
-  io.err(shared);
-  io.report?.warn(shared);
   const deployOptions = (emit: (event: DeployEvent) => void): DeployOptions => ({
     ...optionsOf(flags, io),
     confirm: async () => {

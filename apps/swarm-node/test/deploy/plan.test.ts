@@ -1,6 +1,6 @@
 import type { StackDataJson, StackPlanJson } from "@waggle/client";
 import { expect, test } from "vitest";
-import { describeSharedVolumes, renderData, renderPlan } from "../../src/deploy/plan.ts";
+import { renderData, renderPlan } from "../../src/deploy/plan.ts";
 
 const rows: StackDataJson = {
   Kind: "volume",
@@ -28,23 +28,6 @@ test.each<[Partial<StackDataJson>, number | undefined, string]>([
   const folders = { fills };
   const plan = { Data: [{ ...rows, ...place }] } as unknown as StackPlanJson;
   expect(renderData(plan, folders)).toBe(`Data:\n  volume rows (db): ${facts}\n`);
-});
-
-test("a volume with a fixed name that another stack has created gets a warning", async () => {
-  const pins = ["files", "shared", "own"].map((Name) => ({
-    Name,
-    Stack: Name === "own" ? "staging" : "shop",
-  }));
-  const volumes = {
-    a: { name: "files" },
-    b: { name: "shared", external: true },
-    c: { name: "own" },
-  };
-  const text = await describeSharedVolumes(
-    { volumes: { list: () => Promise.resolve(pins as never) } },
-    { model: { name: "staging", services: {}, volumes } },
-  );
-  expect(text).toMatch(/^Warning: the volume files belongs to the stack shop, and staging .*\n$/);
 });
 
 test.each([

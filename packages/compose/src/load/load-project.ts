@@ -89,6 +89,7 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
     overrides: sources.stored.overrides,
     inactiveServices: Object.fromEntries(inactive),
     selected: options.service,
+    blanks: reading.blanks,
     notices: reading.notices,
     locate: (path) => locate(root, path),
     wasRelative: (path) => wasRelative(root, path),

@@ -24,6 +24,8 @@ export interface Project {
   readonly inactiveServices?: Named<Service> | undefined;
   /** The `service` of the options: the key of the service or job that a command is to run. */
   readonly selected?: string | undefined;
+  /** The texts in which a variable without a value has left a gap. */
+  readonly blanks?: readonly BlankVariable[] | undefined;
   readonly notices: readonly Notice[];
   /**
    * Returns the source location of a model path, such as `["services", "web", "ports", 0]`. For a
@@ -49,6 +51,13 @@ export interface VariableReference {
   readonly value: string | undefined;
   /** Where the value starts. It is negative in the name of a `NAME=value` item. */
   readonly start: number;
+}
+
+/** A variable that is empty or not set, and a text that refers to it. */
+export interface BlankVariable {
+  readonly name: string;
+  /** The text after interpolation, such as `postgres://app:@db`. */
+  readonly text: string;
 }
 
 /** A local value that overrides a variable stored in the swarm. */

@@ -37,6 +37,7 @@ export function substitute(
   const references = /\$(?:\$|([a-z_]\w*)|\{(?:([a-z_]\w*)(\}|:?[-+?]))?)/gi;
   let result = "";
   let done = 0;
+  const blank = new Set<string>();
   for (let match = references.exec(text); match !== null; match = references.exec(text)) {
     const [start, bare, name = bare, operator = "}"] = match;
     result += text.slice(done, match.index);
@@ -71,8 +72,11 @@ export function substitute(
       start: result.length,
     });
     result += value ?? "";
+    if (!value && !operator.endsWith("+")) blank.add(name);
   }
-  return result + text.slice(done);
+  result += text.slice(done);
+  for (const name of blank) reading.blanks.push({ name, text: result });
+  return result;
 }
 
 /**

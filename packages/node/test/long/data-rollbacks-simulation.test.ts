@@ -187,14 +187,14 @@ test("a plan says what a revision takes from a standby", async () => {
   for (const [edition, warning] of [
     [{ keep: "1d" }, /points in time of volume shop_data that are older than 24 h are deleted/],
     [{ keep: null }, /shop_data gets no more points in time. The existing ones are kept for 7 d/],
-    [
-      { every: null },
-      /shop_data gets no more standby copies. The last one, on node host-\d, stays/,
-    ],
   ] as const) {
     expect((await plan(shop, { spec: shop.spec(edition) })).warnings.join()).toMatch(warning);
   }
   expect((await plan(shop, { spec: shop.spec({ keep: "30d" }) })).warnings).toEqual([]);
+  expect((await plan(shop, { spec: shop.spec({ every: null }) })).hazards).toContainEqual({
+    code: "standby-ends",
+    message: expect.stringMatching(/shop_data gets no more .* last one, on node host-\d, stays/),
+  });
 });
 
 test("a deployment without a job goes on if its point is impossible, and no later point gets its name", async () => {

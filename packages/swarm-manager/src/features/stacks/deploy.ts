@@ -14,7 +14,7 @@ import { beginDeployment } from "./deployments.ts";
 import { requireNoAwaitedJob } from "./earlier-jobs.ts";
 import { writeFile } from "./files.ts";
 import { findHazards } from "./hazards/find.ts";
-import { requireAccepted } from "./hazards/hazard.ts";
+import { requireAccepted } from "./hazards/accept.ts";
 import { joinDeployment } from "./join-deployment.ts";
 import { type Proposal, buildProposal, runningContent } from "./proposal.ts";
 import { simulateDeployment } from "./dry-run.ts";
@@ -61,9 +61,12 @@ export async function deployStack(
       stack?.isRemoving === true;
     if (isSame && latest.state === "deployed" && !hasWork) return { latest };
     requireVersion(name, latest?.number ?? 0, request.version);
+    const located = await locateData(context, store.view(), proposal.content);
+    const data = await chooseRollbackData(context, store.view(), request, proposal);
     const views = { before: store.view(), after: view };
-    requireAccepted(await findHazards(work, { request, proposal, views }), request.accept);
-    return { latest, proposal };
+    const hazards = await findHazards(work, { request, proposal, views, located, data });
+    requireAccepted(hazards, request.accept);
+    return { latest, proposal: { ...proposal, pins: located.pins, data } };
   });
   const { latest, proposal } = checked;
   if (proposal === undefined) {
@@ -71,13 +74,11 @@ export async function deployStack(
     return store.update((tx) => joinDeployment(tx, checked.latest, request));
   }
   const version = latest?.number ?? 0;
-  const { pins } = await locateData(context, store.view(), proposal.content);
-  const data = await chooseRollbackData(context, store.view(), request, proposal);
   for (const file of proposal.files) await store.update((tx) => writeFile(tx, file));
   const written = await store.update((tx) => {
     const currentVersion = findStack(tx, name)?.deployment.number ?? 0;
     if (currentVersion !== version) return undefined;
-    return writeDeployment(tx, context, request, { ...proposal, pins, data });
+    return writeDeployment(tx, context, request, proposal);
   });
   // Throw only after the transaction, so that the competing revision is committed and readable when
   // the client gets the error.

@@ -19,7 +19,7 @@ export function clusterWarnings(
 ): string[] {
   const specs = content.services.map(({ spec }) => spec);
   const clusters = clustersIn(before, content);
-  const warnings = clusters.flatMap(({ services }) => {
+  return clusters.flatMap(({ services }) => {
     const spec = specs.find(({ name }) => name === services[0]);
     if (spec === undefined) return [];
     const isReplaced = changes.some(
@@ -39,6 +39,13 @@ export function clusterWarnings(
     }
     return texts;
   });
+}
+
+/** The services that are treated otherwise than their `x-cluster` or their names suggest. */
+export function clusterSettingWarnings(view: View, content: RevisionSpec): string[] {
+  const specs = content.services.map(({ spec }) => spec);
+  const clusters = clustersIn(view, content);
+  const warnings = possibleClusterWarnings(view, content, clusters);
   const members = new Set(clusters.flatMap(({ services }) => services));
   const stray = specs.find(
     ({ name, labels }) => (labels[CLUSTER_LABEL] ?? "false") !== "false" && !members.has(name),
@@ -48,10 +55,7 @@ export function clusterWarnings(
       `\`x-cluster\` has no effect on ${stray.name}. A cluster has 2 to ${CLUSTER_MEMBERS_MAX} replicas, and no jobs or global services.`,
     );
   }
-  return [
-    ...warnings,
-    ...(changes.length > 0 ? possibleClusterWarnings(before, content, clusters) : []),
-  ];
+  return warnings;
 }
 
 /** The services that may be members of a cluster, and are not treated as such. */

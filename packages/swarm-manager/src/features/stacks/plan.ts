@@ -16,8 +16,8 @@ import { isBetweenRuns, isScheduledJob, startRun } from "../../rules/schedules/r
 import { findStack } from "../../rules/stack-members.ts";
 import type { DeployRequest, StackChange, StackPlan } from "./api.ts";
 import { interruptionWarnings, unreachableTaskWarnings } from "./data/abandoned-writers.ts";
-import { describeData, leftVolumeWarnings } from "./data/describe.ts";
-import { unmountedVolumeWarnings } from "./data/unmounted-volumes.ts";
+import { describeData } from "./data/describe.ts";
+import { leftVolumeWarnings, unmountedVolumeWarnings } from "./data/unmounted-volumes.ts";
 import { locateData } from "./data/locate.ts";
 import { findNewPaths } from "./data/new-paths.ts";
 import { pinAhead } from "./data/pin-ahead.ts";
@@ -25,16 +25,15 @@ import { dataLocationsOf } from "./data/data-locations.ts";
 import { neededPoint } from "./data/pre-deploy-point.ts";
 import { rollbackDataWarnings } from "./data/rollback-data.ts";
 import { chooseRollbackData } from "./data/rollback-points.ts";
-import { earlierImageWarnings } from "./earlier-images.ts";
 import { jobWarnings, requireNoAwaitedJob } from "./earlier-jobs.ts";
 import { socketWarnings } from "./engine-socket.ts";
-import { exposureWarnings } from "./exposure.ts";
 import { findHazards } from "./hazards/find.ts";
 import { mergeWarnings } from "./merge-warnings.ts";
 import { movedTagWarnings } from "./moved-tags.ts";
 import { clusterWarnings, idleNodeWarnings } from "./placement-warnings.ts";
 import { type Proposal, buildProposal } from "./proposal.ts";
 import { plannedRollout, simulateDeployment } from "./dry-run.ts";
+import { newStandingWarnings } from "./standing-warnings.ts";
 import type { BeforeAndAfter } from "./successors.ts";
 import { awaitedDeployment } from "./deployment-order.ts";
 
@@ -61,12 +60,12 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
   await simulation.prepare();
   const changes = await simulateDeployment(work, request.name, proposal);
   const views = { before: work.stored(), after: view };
-  const hazards = await findHazards(work, { request, proposal, views });
   // After the dry run, which refuses paths that the user may not mount.
   const [located, newPaths] = await Promise.all([
     locateData(work, work.stored(), proposal.content),
     request.spec === undefined ? [] : findNewPaths(work, work.stored(), proposal.content),
   ]);
+  const hazards = await findHazards(work, { request, proposal, views, located, data });
   fork.update((tx) => {
     pinAhead(tx, proposal.content, located.pins);
     assumeStack(tx, request.name, proposal.content, work.newId);
@@ -86,8 +85,9 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
     .map(({ name }) => name);
   const left = leftVolumeWarnings(view, removed);
   for (const text of [...located.warnings, ...section.warnings, ...left]) warnings.add(text);
-  for (const text of unmountedVolumeWarnings(views, request, section.data)) warnings.add(text);
-  for (const text of exposureWarnings(views, request.name)) warnings.add(text);
+  for (const text of unmountedVolumeWarnings(views.before, request, section.data))
+    warnings.add(text);
+  for (const text of newStandingWarnings(views, request.name, proposal.content)) warnings.add(text);
   for (const text of warningsAfterDryRun(views, proposal, changes)) warnings.add(text);
   if (latest?.state === "deploying" && changes.length > 0) {
     warnings.add(
@@ -145,7 +145,7 @@ function warningsBeforeDryRun(
           ...interruptionWarnings(view, request.name),
           ...unreachableTaskWarnings(view, request.name),
         ]
-      : earlierImageWarnings(view, request.name, proposal)),
+      : []),
   ];
 }
 

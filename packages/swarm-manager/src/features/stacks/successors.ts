@@ -4,7 +4,7 @@ import type { Service, View } from "@waggle/swarm-state";
 export type BeforeAndAfter = Readonly<Record<"before" | "after", View>>;
 
 /**
- * Whether `next` is the service `old`, or could be that service under a new name. Only warnings may
+ * Whether `next` is the service `old`, or could be that service under a new name. Only hazards may
  * rely on this.
  */
 export function mayBeSuccessor(

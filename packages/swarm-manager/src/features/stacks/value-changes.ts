@@ -34,6 +34,14 @@ export function valueChanges(
   return changes;
 }
 
+/** Lists the variables, secrets and configs that lose their value. */
+export function emptiedValues(view: View, old: StackService, next: StackService): string[] {
+  const before = valuesOf(view, old);
+  return [...valuesOf(view, next)]
+    .filter(([key, { state }]) => state !== "set" && before.get(key)?.state === "set")
+    .map(([key]) => key);
+}
+
 function valuesOf(view: View, service: StackService): Map<string, Value> {
   const values = new Map<string, Value>();
   for (const entry of service.spec.task.container.env) {

@@ -10,7 +10,7 @@ export function allowListWarnings({ labels }: ServiceSpec): readonly string[] {
     const subnet = allow.find(containsAllIpv4);
     if (subnet === undefined || allow.includes("0.0.0.0/0")) return [];
     return (
-      `Warning: ${subnet} in the allow list of ${host}${path === "/" ? "" : path} also admits every IPv4 address.` +
+      `${subnet} in the allow list of ${host}${path === "/" ? "" : path} also admits every IPv4 address.` +
       " For all public IPv6 addresses alone, write 2000::/3. If you mean both, add 0.0.0.0/0."
     );
   });

@@ -59,10 +59,10 @@ describe("a volume that exists before the first deployment", () => {
     await expect(data.plan(shop())).rejects.toThrow(
       "b (5.2 MB, last changed 2027-01-02 00:00:00 UTC)",
     );
-    expect((await data.plan(shop(on("c")))).warnings.join()).toContain(
-      "Node b has newer data of volume rows",
+    expect((await staged.hazards(shop(on("c")))).join()).toContain(
+      "data-elsewhere: Node b has newer data of volume rows",
     );
-    expect((await data.plan(shop(on("b")))).warnings).toEqual([]);
+    expect(await data.plan(shop(on("b")))).toMatchObject({ hazards: [], warnings: [] });
   });
 
   test("is the one that was in use last after a release, and never an older one", async () => {

@@ -32,11 +32,11 @@ const plain = { tls: "false" };
 const wildcard = { ...plain, host: "*.test" };
 const local = { address: "127.0.0.1" };
 
-async function warningsOf(before: Wanted[], after: Wanted[]): Promise<string[]> {
+async function hazardsOf(before: Wanted[], after: Wanted[]): Promise<string[]> {
   const run = await StagedStack.start();
   await run.submit(specOf(before));
   await run.pass(1_000);
-  return (await run.plan(specOf(after))).filter((text) => text.startsWith("Warning"));
+  return run.hazards(specOf(after));
 }
 
 test.each([
@@ -50,18 +50,19 @@ test.each([
     [web(locked)],
     [routed("new", { host: "b.test" })],
   ],
-  ["loses its allow list. It will be open to everyone.", [web(office)], [web({})]],
+  ["loses its allow list. It would be open to everyone.", [web(office)], [web({})]],
   ["loses its password and its allow list", [web({ ...locked, ...office })], [web({})]],
-  ["allow list. It will be open to everyone who has the password", [web(office)], [web(locked)]],
+  ["allow list. It would be open to everyone who has the password", [web(office)], [web(locked)]],
   ["an allow list, but the new route b.test has none", [web(office)], [web({ host: "b.test" })]],
-  ["a.test loses TLS", [web({})], [routed("new", plain)]],
+  ["also admits every IPv4 address", [web(office)], [web({ allow: "::/0" })]],
+  ["tls-lost: a.test loses TLS", [web({})], [routed("new", plain)]],
   ["TLS, but the new route b.test has none", [web({})], [web({ ...plain, host: "b.test" })]],
   ["of db loses its bind to loopback", [db(local)], [db({ address: "0.0.0.0" })]],
   ["of new loses its bind", [db({ address: "::1" })], [db({ publishedPort: 6000 }, "new")]],
   ["of api loses its bind", [db(local), service("api")], [service("db"), db({}, "api")]],
-  ["db moves to the host's network", [db(local)], [onHost]],
-])("the plan warns: %s", async (text, before, after) => {
-  expect(await warningsOf(before, after)).toEqual([expect.stringContaining(text)]);
+  ["port-opened: db moves to the host's network", [db(local)], [onHost]],
+])("a hazard: %s", async (text, before, after) => {
+  expect(await hazardsOf(before, after)).toEqual([expect.stringContaining(text)]);
 });
 
 test.each([
@@ -70,13 +71,13 @@ test.each([
   ["closed addresses", [web(admin, { path: "/ad" }), db(local)], [web({ path: "/ad" })]],
   ["a path under another password", [web(locked, admin)], [web(locked)]],
   ["a redirect", [web(locked)], [web({ redirect: "b.test" })]],
-])("the plan does not warn of %s", async (_name, before, after) => {
-  expect(await warningsOf(before, after)).toEqual([]);
+])("no hazard: %s", async (_name, before, after) => {
+  expect(await hazardsOf(before, after)).toEqual([]);
 });
 
-test("the plan of a rollback warns too", async () => {
+test("a rollback has these hazards too", async () => {
   const run = await StagedStack.start();
   await run.swarm.connect("a", serving());
   for (const keys of [{}, locked]) await run.deploy(specOf([web(keys)]));
-  expect((await run.plan()).join()).toContain("Warning: a.test loses its password");
+  expect((await run.hazards()).join()).toContain("route-opened: a.test loses its password");
 });

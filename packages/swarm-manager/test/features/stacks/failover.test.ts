@@ -25,9 +25,11 @@ interface Case {
   readonly names?: readonly string[];
   /** The nodes that run this release. */
   readonly updated?: readonly string[];
+  readonly isDeployed?: boolean;
 }
 
-async function plan({ labels, container, names = ["db"], updated = ["a", "b", "c"] }: Case) {
+async function plan({ labels, container, isDeployed, ...more }: Case) {
+  const { names = ["db"], updated = ["a", "b", "c"] } = more;
   const data = await StagedData.start();
   const features = [HOST_ACCESS_FEATURE, VOLUMES_FEATURE, VOLUME_LEASES_FEATURE];
   const engine = {
@@ -45,13 +47,19 @@ async function plan({ labels, container, names = ["db"], updated = ["a", "b", "c
       networks: container?.engineNetwork ? [] : [{ name: "back", aliases: [] }],
     }),
   );
-  return data.plan({ ...stack(services), networks: [BACK] });
+  const spec = { ...stack(services), networks: [BACK] };
+  if (isDeployed) await data.staged.deploy(spec);
+  return data.plan(spec);
 }
 
 test("a plan states the price of automatic failover", async () => {
   expect((await plan({})).warnings.join("\n")).toMatch(
     /writes since the last copy are then set aside.* 30 s old, and at most 5 min.* cut off .* stops db within 25 s/,
   );
+});
+
+test("only the plan that turns automatic failover on states its price", async () => {
+  expect((await plan({ isDeployed: true })).warnings.join()).not.toContain("set aside");
 });
 
 test("a plan says once what applies to several services, and names them", async () => {

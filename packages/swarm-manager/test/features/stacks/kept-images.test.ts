@@ -49,7 +49,7 @@ describe("the automatic rollback", () => {
       "db stays on the image db:16 of revision 2, because it ran well on it",
     );
     expect((await run.plan(app("16", "2"))).join()).not.toContain("db");
-    expect((await run.plan(app("15", "2"))).join()).toContain("db has data, and goes back");
+    expect((await run.hazards(app("15", "2"))).join()).toContain("db has data, and would go back");
     expect((await run.deploy(app("16", "missing"))).at(-1)).toBe("5 deployed as 3");
     expect(run.running()).toEqual(["db:16", "web:1"]);
   });
@@ -110,10 +110,13 @@ describe("a rollback by a user", () => {
   test("warns of the older image, and returns to the newer one if that does not run", async () => {
     const { run } = await start();
     await run.deploy(app("16", "2"));
-    expect((await run.plan()).join()).toContain(
-      "db has data, and goes back from the image db:16 to the image db:15 of revision 1.",
+    expect((await run.hazards()).join()).toContain(
+      "db has data, and would go back from the image db:16 to the image db:15 of revision 1.",
     );
-    expect((await run.deploy()).slice(2)).toEqual(["3 failed as 1", "4 deployed as 1"]);
+    expect((await run.deploy(undefined, { accept: ["older-image"] })).slice(2)).toEqual([
+      "3 failed as 1",
+      "4 deployed as 1",
+    ]);
     expect(run.running()).toEqual(["db:16", "web:1"]);
   });
 
@@ -122,7 +125,10 @@ describe("a rollback by a user", () => {
     await run.submit(app("16", "slow"));
     await run.pass(10_000);
     db.breaks = "16";
-    expect((await run.deploy()).slice(2)).toEqual(["3 failed as 1", "4 failed as 1"]);
+    expect((await run.deploy(undefined, { accept: ["older-image"] })).slice(2)).toEqual([
+      "3 failed as 1",
+      "4 failed as 1",
+    ]);
     expect(run.service("db")?.spec.task.container.image).toBe("db:16");
   });
 });

@@ -109,9 +109,16 @@ describe("a VOLUME of the image", () => {
 
   test("is named by a plan that gives its service another name", async () => {
     await staged.deploy(stack([redis("1")]));
-    expect((await data.plan(stack([app("cache", "1", [], { image: "redis" })]))).warnings).toEqual([
-      "No service gets the data that db has in /data. They stay in volume db.1.data on a.",
-    ]);
+    await data.put("db.1.data", { a: 1 });
+    expect(await data.plan(stack([app("cache", "1", [], { image: "redis" })]))).toMatchObject({
+      hazards: [
+        { code: "data-replaced", message: expect.stringContaining("without them as cache") },
+      ],
+      warnings: [
+        "No service gets the data that db has in /data. They stay in volume db.1.data on a.",
+      ],
+    });
+    expect(await staged.hazards(stack([app("web", "1", [])]))).toEqual([]);
   });
 
   test("is taken over from a task that has it as an anonymous volume", async () => {
@@ -136,10 +143,11 @@ describe("a VOLUME of the image", () => {
 
   test("is named by a plan that mounts an empty volume in its place", async () => {
     await staged.deploy(stack([redis("1")]));
-    const { warnings } = await data.plan(
+    await data.put("db.1.data", { a: 1 });
+    const hazards = await staged.hazards(
       stack([app("db", "1", [named("rows")], { image: "redis" })]),
     );
-    expect(warnings).toEqual([expect.stringContaining("data of /data in volume db.1.data")]);
+    expect(hazards).toEqual([expect.stringContaining("data of /data in volume db.1.data")]);
   });
 });
 
@@ -171,9 +179,12 @@ describe("a path of the host", () => {
 
   test("is named with its sizes if several nodes have files there", async () => {
     await data.put("/srv/db", { b: 1, c: 3 });
-    expect((await data.plan(stack([db("1")]))).warnings).toEqual([
-      expect.stringContaining("/srv/db has files on b (1.0 MB), c (3.1 MB)"),
+    expect(await staged.hazards(stack([db("1")]))).toEqual([
+      expect.stringContaining("data-elsewhere: /srv/db has files on b (1.0 MB), c (3.1 MB)"),
     ]);
+    // As on shared storage.
+    await data.put("/srv/db", { b: 3 });
+    expect(await staged.hazards(stack([db("1")]))).toEqual([]);
   });
 
   test("does not bind a replica to a node that has rejected it", async () => {

@@ -199,6 +199,13 @@ export class StagedStack {
     return [...lines, ...warnings];
   }
 
+  /** The hazards of a plan, as `CODE: MESSAGE`. */
+  async hazards(spec?: StackSpec, more: Partial<DeployRequest> = {}): Promise<string[]> {
+    const planned = this.swarm.api.planStack({ name: "shop", spec, ...more });
+    const [{ hazards }] = await Promise.all([planned, vi.dynamicImportSettled()]);
+    return hazards.map(({ code, message }) => `${code}: ${message}`);
+  }
+
   #behave(task: Task): Partial<TaskStatus> | undefined {
     const version = versionOf(task.spec);
     const hasRun = task.status.state === "running";

@@ -87,7 +87,10 @@ test.each([
   const update = { ...DEFAULT_UPDATE_CONFIG, order: "start-first" } as const;
   await staged.deploy(stack([user("one", "data"), user("two", "logs")]));
   staged.swarm.stops = false;
-  await staged.submit(stack(services.map((each) => ({ ...each, spec: { ...each.spec, update } }))));
+  await staged.submit(
+    stack(services.map((each) => ({ ...each, spec: { ...each.spec, update } }))),
+    { accept: ["data-replaced"] },
+  );
   await staged.pass(5_000);
   expect(staged.running().filter((task) => task.endsWith(":data"))).toEqual(["one:data"]);
   staged.swarm.stops = true;
@@ -99,7 +102,9 @@ test("a service keeps running when it gives up a volume that another one has alr
   const staged = await start();
   await staged.deploy(stack([user("one", "data"), user("two", "data")]));
   const { id } = staged.service("one")!;
-  await staged.deploy(stack([user("one", "other", after("two", "healthy")), user("two", "data")]));
+  await staged.deploy(stack([user("one", "other", after("two", "healthy")), user("two", "data")]), {
+    accept: ["data-replaced"],
+  });
   expect([staged.latest?.state, staged.service("one")?.id]).toEqual(["deployed", id]);
 });
 

@@ -1,4 +1,4 @@
-import type { RevisionSpec, ServiceSpec, View } from "@waggle/swarm-state";
+import type { ServiceSpec, View } from "@waggle/swarm-state";
 import {
   externalSourcesOf,
   type HostPath,
@@ -34,7 +34,10 @@ export interface DataLocation {
  * The volumes and host paths of a revision, in the order of its services. The volumes of an image
  * are known once a task has had them.
  */
-export function dataLocationsOf(view: View, { services }: RevisionSpec): DataLocation[] {
+export function dataLocationsOf(
+  view: View,
+  { services }: { readonly services: readonly { readonly spec: ServiceSpec }[] },
+): DataLocation[] {
   const locations = new Map<string, DataLocation>();
   for (const { spec } of services) {
     for (const replica of replicasOf(view, spec)) {

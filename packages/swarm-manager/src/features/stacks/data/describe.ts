@@ -2,9 +2,8 @@ import { type RevisionSpec, type View, volumeNamed } from "@waggle/swarm-state";
 import { pinNamesOf } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../../../planner/placement.ts";
 import { copiesOf, mayDiffer } from "../../../planner/volumes/copies.ts";
-import { ownVolumesOf } from "../../../planner/volumes/own-data.ts";
 import { type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
-import { namedNode, nodeArgument, nodeNames } from "../../../rules/format.ts";
+import { namedNode, nodeNames } from "../../../rules/format.ts";
 import {
   type MeasureResult,
   type MeasureContext,
@@ -14,11 +13,9 @@ import {
 } from "../../volumes/measure.ts";
 import type { StackData } from "../api.ts";
 import { unknownNodesText } from "./locate.ts";
-import { newerCopyWarnings } from "./newer-copies.ts";
 import { type DataLocation, dataLocationsOf } from "./data-locations.ts";
 import { spreadReaderWarnings } from "./readers.ts";
-import { endingStandbyWarnings, plannedStandbys } from "./standbys.ts";
-import { failoverWarnings } from "./failover.ts";
+import { plannedStandbys, shorterHistoryWarnings } from "./standbys.ts";
 
 /** The section of a plan on data. */
 export interface DataSection {
@@ -55,7 +52,7 @@ export async function describeData(
   );
   const byName = new Map(answers.map(({ name, answer }) => [name, answer]));
   const standbys = plannedStandbys(after, content, places);
-  const warnings = [...standbys.warnings, ...failoverWarnings(after, content)];
+  const warnings: string[] = [];
   const data = places.map((place): StackData => {
     const { name, kind, path, users, nodeId } = place;
     const answer = byName.get(name) ?? "unknown";
@@ -69,7 +66,6 @@ export async function describeData(
     if (nodeId !== undefined && !found.newPaths.includes(path?.path ?? "")) {
       warnings.push(...problemsOf(before, { ...place, nodeId }, { answer, wasCreated }));
     }
-    if (startsEmpty) warnings.push(...replacedVolumes(before, place));
     return {
       kind,
       name: path?.path ?? name,
@@ -85,25 +81,17 @@ export async function describeData(
       standbyKeepMs: standbys.keepMs.get(name),
     };
   });
-  const own = new Set(content.services.map(({ spec }) => spec.name));
-  // A service of another stack may still request the standby of a shared volume.
-  for (const { name } of places.filter((place) =>
-    own.has(volumeNamed(before, place.name)?.standby?.askedBy ?? ""),
-  )) {
-    const wish = { isWanted: standbys.wanted.has(name), keepMs: standbys.keepMs.get(name) };
-    warnings.push(...endingStandbyWarnings(before, name, wish));
+  for (const { name } of places) {
+    warnings.push(...shorterHistoryWarnings(before, name, standbys));
   }
   const empty = data.filter(({ kind, startsEmpty }) => kind !== "path" && startsEmpty);
   const unknown = empty.length > 0 && unknownNodesText(before);
   if (unknown) {
     warnings.push(
-      `${unknown} If one of them has data of ${empty.map(({ name }) => name).join(" or ")}, do not apply this plan.`,
+      `${unknown} Any data of ${empty.map(({ name }) => name).join(" or ")} that they have stay untouched.`,
     );
   }
-  warnings.push(
-    ...(await newerCopyWarnings(context, before, places)),
-    ...splitPathWarnings(after, places),
-  );
+  warnings.push(...splitPathWarnings(after, places));
   if (after.count("node") > 1) warnings.push(...spreadReaderWarnings(content.services));
   return { data, warnings };
 }
@@ -137,46 +125,6 @@ function problemsOf(
   return hasVanished
     ? [`Volume ${name} has vanished from node ${node}, so no task starts with it.`]
     : [];
-}
-
-/**
- * Warns when a new mount replaces an image's volume. A user who gives a database its first named
- * volume expects its data there.
- */
-function replacedVolumes(view: View, { name, path, users }: DataLocation): string[] {
-  return users.flatMap(({ service, slot, spec }) => {
-    // Where the service has a named volume or a path already, its own volume has older data.
-    const current = view.byName("service", service.name)?.spec.task.container.mounts ?? [];
-    const mounts = spec.container.mounts
-      ?.filter(({ source }) => source === (path?.path ?? name))
-      .filter(
-        ({ source, target }) =>
-          !current.some(
-            (old) => old.target === target && old.source !== "" && old.source !== source,
-          ),
-      );
-    return ownVolumesOf(view, service.name, slot)
-      .filter(
-        (own) => own.isCreated && mounts?.some(({ target }) => target === own.replica?.target),
-      )
-      .map(
-        (own) =>
-          `${service.name} has its data of ${own.replica?.target ?? ""} in volume ${own.name}, and would start without them.` +
-          ` \`swarm-node volume export ${own.name} -o data.tar\` gets them${path ? "" : `, and \`swarm-node volume import ${name} data.tar --node ${nodeArgument(view, own.nodeId)}\` brings them here before you deploy`}.`,
-      );
-  });
-}
-
-/** Warns about image volumes that are left behind. A renamed service does not take them along. */
-export function leftVolumeWarnings(view: View, removed: readonly string[]): string[] {
-  return removed
-    .flatMap((service) => ownVolumesOf(view, service, 1))
-    .filter(({ isCreated }) => isCreated)
-    .map(
-      ({ name, nodeId, replica }) =>
-        `No service gets the data that ${replica?.service ?? ""} has in ${replica?.target ?? ""}.` +
-        ` They stay in volume ${name} on ${namedNode(view, nodeId).name}.`,
-    );
 }
 
 /**

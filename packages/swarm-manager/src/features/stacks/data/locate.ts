@@ -1,6 +1,7 @@
 import { type Node, type RevisionSpec, type View, volumeNamed } from "@waggle/swarm-state";
 import { type HostPath, pathOfPin, pathsOverlap, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { precondition } from "../../../errors.ts";
+import { deepEqual } from "../../../internal/deep-equal.ts";
 import { meetsConstraints } from "../../../planner/placement.ts";
 import { copiesOf, mayDiffer, whyUnknown } from "../../../planner/volumes/copies.ts";
 import { placeText } from "../../../planner/volumes/filters.ts";
@@ -19,6 +20,8 @@ import { type DataLocation, dataLocationsOf, type PlannedReplica } from "./data-
 export interface LocatedData {
   readonly pins: readonly Pin[];
   readonly warnings: readonly string[];
+  /** The paths at which the tasks may get the wrong files, in sentences. */
+  readonly doubts: readonly string[];
 }
 
 interface NodeMeasurement {
@@ -51,12 +54,17 @@ export async function locateData(
   const answers = await measureData(context, queries);
   const pins: Pin[] = [];
   const warnings: string[] = [];
+  const doubts: string[] = [];
   for (const place of new Set(queries.map(({ of }) => of))) {
     const measurements = answers.filter(({ of }) => of === place);
     const node =
       place.path === undefined
         ? chooseCopy(view, place, measurements)
-        : choosePath({ homes, places, warnings }, { ...place, path: place.path }, measurements);
+        : choosePath(
+            { homes, places, warnings, doubts },
+            { ...place, path: place.path },
+            measurements,
+          );
     if (node === undefined) continue;
     const { name, users } = place;
     const pin = { name, nodeId: node.id, isCreated: true, ...ownershipOf(users[0], name) };
@@ -64,7 +72,7 @@ export async function locateData(
     pins.push(pin);
   }
   requireColocated(homes, places);
-  return { pins, warnings };
+  return { pins, warnings, doubts };
 }
 
 function requireExternal(homes: VolumePins, { name, users }: DataLocation): void {
@@ -121,14 +129,15 @@ function chooseCopy(
 
 /**
  * Chooses the node for a host path. The same path may be a folder of its own on each node, or
- * shared storage. So several copies only get a warning.
+ * shared storage. So only copies that differ raise a doubt.
  */
 function choosePath(
   {
     homes,
     places,
     warnings,
-  }: { homes: VolumePins; places: readonly DataLocation[]; warnings: string[] },
+    doubts,
+  }: { homes: VolumePins; places: readonly DataLocation[]; warnings: string[]; doubts: string[] },
   { path, users: [user] }: DataLocation & { readonly path: HostPath },
   measurements: readonly NodeMeasurement[],
 ): Node | undefined {
@@ -154,11 +163,11 @@ function choosePath(
     nodesOf((other) => other === slot).length > 0 ||
     measurements.some(({ node }) => sharers.includes(node.id));
   if (
-    nonEmpty.length > 1 ||
+    nonEmpty.some(({ answer }) => !deepEqual(answer, nonEmpty[0]?.answer)) ||
     (isBound && nonEmpty.length === 1 && !sharers.includes(nonEmpty[0]?.node.id ?? ""))
   ) {
-    warnings.push(
-      `${path.path} has files on ${sizesText(view, nonEmpty)}. Check the node of ${service} in the plan.`,
+    doubts.push(
+      `${path.path} has files on ${sizesText(view, nonEmpty)}, and ${service} gets those of one node. To choose it, give ${service} a placement constraint.`,
     );
   }
   const best = commonEligibleNodes(places, path, nonEmpty.length > 0 ? nonEmpty : existing);

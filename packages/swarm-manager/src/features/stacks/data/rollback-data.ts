@@ -41,8 +41,7 @@ export function rollbackDataWarnings(data: RollbackData, nowMs: number): string[
     return `Volume ${volume} goes back to ${what} of ${exactTimeText(timeOf(entry))}. All writes of the last ${lost} are given up. They are kept aside.`;
   });
   const left = unchanged.map(
-    (name) =>
-      `${name} has no point from that time, so its data stay as they are. An older image may refuse or damage them.`,
+    (name) => `${name} has no point from that time, so its data stay as they are.`,
   );
   const times = points.map(({ entry }) => timeOf(entry));
   const apart = `These points were taken ${durationText(Math.max(...times) - Math.min(...times))} apart. One volume may have writes that another lacks.`;

@@ -1,8 +1,6 @@
 import { type RevisionSpec, type View, volumeNamed } from "@waggle/swarm-state";
 import { meetsConstraints } from "../../../planner/placement.ts";
-import { STANDBY_UNWANTED_MS } from "../../../rules/limits.ts";
 import { standbySettingsOf } from "../../../rules/standby.ts";
-import { nodeStateText } from "../../../rules/volume-advice.ts";
 import { durationText } from "../../../rules/format.ts";
 import type { DataLocation } from "./data-locations.ts";
 
@@ -79,24 +77,15 @@ function obstacleOf(view: View, group: readonly DataLocation[]): string | undefi
   return suitable.length > 1 ? undefined : "until a second node meets the placement constraints";
 }
 
-/**
- * Warns about what a volume's current standby loses with this revision. `keepMs` and `isWanted` are
- * the revision's settings.
- */
-export function endingStandbyWarnings(
+/** Tells which recovery points a volume loses, because the revision keeps them for a shorter time. */
+export function shorterHistoryWarnings(
   view: View,
   name: string,
-  { isWanted, keepMs }: { readonly isWanted: boolean; readonly keepMs: number | undefined },
+  planned: Pick<ReturnType<typeof plannedStandbys>, "wanted" | "keepMs">,
 ): string[] {
   const { settings, copy } = volumeNamed(view, name)?.standby ?? {};
-  if (settings === undefined || copy === undefined) return [];
-  const currentKeepMs = copy.points?.keepMs;
-  if (!isWanted) {
-    const stays = durationText(Math.max(STANDBY_UNWANTED_MS, currentKeepMs ?? 0));
-    return [
-      `Volume ${name} gets no more standby copies. The last one, on ${nodeStateText(view, copy.nodeId)}, stays for ${stays}. To keep the standby, write \`x-standby\` in the Compose file.`,
-    ];
-  }
+  if (settings === undefined || !planned.wanted.has(name)) return [];
+  const [currentKeepMs, keepMs] = [copy?.points?.keepMs, planned.keepMs.get(name)];
   if (currentKeepMs === undefined || (keepMs ?? 0) >= currentKeepMs) return [];
   return keepMs === undefined
     ? [

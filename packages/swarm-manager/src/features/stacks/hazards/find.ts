@@ -1,26 +1,35 @@
 // A plan shows its hazards, and `deployStack` refuses them. Both get them from here.
 import type { ForkWork } from "../../../explain/fork.ts";
-import type { DeployRequest, Hazard } from "../api.ts";
-import type { Proposal } from "../proposal.ts";
-import type { BeforeAndAfter } from "../successors.ts";
-
-/** A deployment after its dry run. */
-export interface TriedDeployment {
-  readonly request: DeployRequest;
-  readonly proposal: Proposal;
-  /** `after` has the new services, but not yet their tasks. */
-  readonly views: BeforeAndAfter;
-}
+import type { Hazard } from "../api.ts";
+import { dataElsewhereHazards } from "./data-elsewhere.ts";
+import { emptiedValueHazards } from "./emptied-values.ts";
+import { endingStandbyHazards } from "./ending-standbys.ts";
+import { exposureHazards } from "./exposure.ts";
+import { foreignDataHazards } from "./foreign-data.ts";
+import { olderImageHazards } from "./older-images.ts";
+import { replacedDataHazards } from "./replaced-data.ts";
+import type { TriedDeployment } from "./tried.ts";
 
 /** Each finder returns the hazards of one kind. */
-const FINDERS: readonly ((tried: TriedDeployment) => readonly Hazard[])[] = [];
+const FINDERS: readonly ((tried: TriedDeployment) => Hazard[] | Promise<Hazard[]>)[] = [
+  foreignDataHazards,
+  replacedDataHazards,
+  dataElsewhereHazards,
+  olderImageHazards,
+  endingStandbyHazards,
+  emptiedValueHazards,
+  exposureHazards,
+];
 
 /** Lists the harmful steps of a deployment. */
-export async function findHazards({ pause }: ForkWork, tried: TriedDeployment): Promise<Hazard[]> {
+export async function findHazards(
+  work: ForkWork,
+  tried: Omit<TriedDeployment, "context">,
+): Promise<Hazard[]> {
   const hazards: Hazard[] = [];
   for (const find of FINDERS) {
-    await pause();
-    hazards.push(...find(tried));
+    await work.pause();
+    hazards.push(...(await find({ ...tried, context: work })));
   }
   return hazards;
 }

@@ -1,14 +1,16 @@
-// Warnings about newly exposed services. A forgotten override file can open a site or a database to
-// all. Routes and ports can move between services, so these warnings compare what a client reaches
+// Finds newly exposed services. A forgotten override file can open a site or a database to
+// all. Routes and ports can move between services, so this compares what a client reaches
 // before and after a deployment.
 import { BlockList, isIPv6 } from "node:net";
 import type { PortConfig, Route, Service, View } from "@waggle/swarm-state";
 import { isProtected, routesOf, wildcardOf } from "@waggle/swarm-state/internal";
-import { allowListWarnings } from "../../rules/routes/allow-lists.ts";
-import { type OwnedRoute, routesOfHost } from "../../rules/routes/sites.ts";
-import { deployedServices } from "../../rules/stack-members.ts";
-import { portTexts, routeName } from "./spec-diff.ts";
-import { mayBeSuccessor, type BeforeAndAfter } from "./successors.ts";
+import { allowListWarnings } from "../../../rules/routes/allow-lists.ts";
+import { type OwnedRoute, routesOfHost } from "../../../rules/routes/sites.ts";
+import { deployedServices } from "../../../rules/stack-members.ts";
+import type { Hazard } from "../api.ts";
+import { portTexts, routeName } from "../spec-diff.ts";
+import { mayBeSuccessor, type BeforeAndAfter } from "../successors.ts";
+import type { TriedDeployment } from "./tried.ts";
 
 const LOOPBACK = new BlockList();
 LOOPBACK.addSubnet("127.0.0.0", 8);
@@ -20,20 +22,37 @@ const PROTECTIONS = [
 ] as const;
 type Protection = (typeof PROTECTIONS)[number];
 
-/**
- * Names each address that loses its password, its allow list, its TLS, or its bind to loopback, and
- * each allow list that is wider than it looks, also if it does not change.
- */
-export function exposureWarnings(views: BeforeAndAfter, stack: string): string[] {
-  const [old, next] = [deployedServices(views.before, stack), deployedServices(views.after, stack)];
+const CHECK_FILES = "Check that no Compose file or variable is missing.";
+
+/** Finds each address that loses its password, its allow list, its TLS, or its bind to loopback. */
+export function exposureHazards({ views, request: { name } }: TriedDeployment): Hazard[] {
+  const [old, next] = [deployedServices(views.before, name), deployedServices(views.after, name)];
   const [before, after] = [heldRoutes(old), heldRoutes(next)];
   const hosts = new Set([...before, ...after].map(({ route }) => route.host));
-  const losses = [
+  return [
     ...[...hosts].flatMap((host) => hostLosses(views, host)),
     ...movedRouteLosses(views, before, after),
-    ...old.flatMap((service) => portLosses(views, service, next)),
-  ].map((text) => `Warning: ${text}`);
-  return [...losses, ...next.flatMap(({ spec }) => allowListWarnings(spec))];
+    ...[...wideLists(next).difference(wideLists(old))].map((message) => ({
+      code: "route-opened",
+      message,
+    })),
+    ...old
+      .flatMap((service) => portLosses(views, service, next))
+      .map((text) => ({ code: "port-opened", message: `${text} ${CHECK_FILES}` })),
+  ];
+}
+
+/** The allow lists that admit more than they seem to. */
+function wideLists(services: readonly Service[]): Set<string> {
+  return new Set(services.flatMap(({ spec }) => allowListWarnings(spec)));
+}
+
+function opened(text: string): Hazard {
+  return { code: "route-opened", message: `${text} ${CHECK_FILES}` };
+}
+
+function tlsLost(text: string): Hazard {
+  return { code: "tls-lost", message: `${text} To keep TLS, remove \`tls: false\`.` };
 }
 
 function heldRoutes(services: readonly Service[]): OwnedRoute[] {
@@ -57,11 +76,11 @@ function loses(old: Route | undefined, next: Route, { field }: Protection): bool
   return old?.[field] !== undefined && next[field] === undefined && next.redirect === undefined;
 }
 
-function hostLosses({ before, after }: BeforeAndAfter, host: string): string[] {
+function hostLosses({ before, after }: BeforeAndAfter, host: string): Hazard[] {
   const [old, next] = [siteOf(before, host), siteOf(after, host)];
-  const losses: string[] = [];
+  const losses: Hazard[] = [];
   if (old.some(({ tls }) => tls) && next.some(({ tls }) => !tls)) {
-    losses.push(`${host} loses TLS. Its requests will travel unencrypted.`);
+    losses.push(tlsLost(`${host} loses TLS. Its requests would travel unencrypted.`));
   }
   if (!old.some(isProtected)) return losses;
   for (const path of new Set([...old, ...next].map((route) => route.path))) {
@@ -72,7 +91,9 @@ function hostLosses({ before, after }: BeforeAndAfter, host: string): string[] {
     const name = routeName({ host, path });
     const viaRoute = name === routeName(route) ? "" : `, through the route ${routeName(route)}`;
     const what = lost.map((protection) => protection.name).join(" and its ");
-    losses.push(`${name} loses its ${what}. It will be open to ${audienceOf(route)}${viaRoute}.`);
+    losses.push(
+      opened(`${name} loses its ${what}. It would be open to ${audienceOf(route)}${viaRoute}.`),
+    );
   }
   return losses;
 }
@@ -89,7 +110,7 @@ function movedRouteLosses(
   views: BeforeAndAfter,
   before: readonly OwnedRoute[],
   after: readonly OwnedRoute[],
-): string[] {
+): Hazard[] {
   const added = without(after, before);
   return without(before, after).flatMap(({ route: old, service }) => {
     const successors = added
@@ -102,14 +123,14 @@ function movedRouteLosses(
     const text = (next: Route | undefined, what: string): string[] =>
       next
         ? [
-            `the removed route ${routeName(old)} has ${what}, but the new route ${routeName(next)} has none.`,
+            `The removed route ${routeName(old)} has ${what}, but the new route ${routeName(next)} has none.`,
           ]
         : [];
-    const opened = PROTECTIONS.flatMap((each) => {
+    const unprotected = PROTECTIONS.flatMap((each) => {
       const open = successors.find((next) => loses(old, next, each));
       return text(open, `${each.article} ${each.name}`);
     });
-    return [...opened, ...text(plain, "TLS")];
+    return [...unprotected.map(opened), ...text(plain, "TLS").map(tlsLost)];
   });
 }
 
@@ -135,12 +156,12 @@ function portLosses(views: BeforeAndAfter, old: Service, services: readonly Serv
     }
     const earlier = portsOf(isSuccessor ? old : views.before.byName("service", name));
     const open = new Set(earlier.filter((port) => !isLocal(port)).map(inner));
-    const opened = portsOf(next)
+    const exposed = portsOf(next)
       .filter((port) => !isLocal(port) && !open.has(inner(port)))
       .filter((port) => numbers.has(outer(port)) || (isSuccessor && targets.has(inner(port))));
-    return portTexts(opened).map(
+    return portTexts(exposed).map(
       (port) =>
-        `port ${port} of ${name} loses its bind to loopback. Other machines will be able to connect.`,
+        `Port ${port} of ${name} loses its bind to loopback. Other machines would be able to connect.`,
     );
   });
 }
