@@ -2,7 +2,7 @@
  * For the other packages of Waggle only. Any release may change it.
  * @packageDocumentation
  */
-export { systemClock } from "./clock.ts";
+export { sleep, systemClock } from "./clock.ts";
 export {
   isTlsUrl,
   readSshAddress,

@@ -1,6 +1,6 @@
 // The managers see a variable that becomes empty. They cannot see one that is only a part of a
 // value, such as the password in a URL, because they get the text after interpolation.
-import type { ContainerSpecJson, HazardJson, ServiceJson, StackSpecJson } from "@waggle/client";
+import type { ContainerSpecJson, HazardJson, ServiceSpecJson, StackSpecJson } from "@waggle/client";
 import type { Project } from "@waggle/compose";
 
 const COMMAND = "the command";
@@ -8,11 +8,11 @@ const COMMAND = "the command";
 /** Finds the variables and commands that lose a part, in whose place the project has an empty variable. */
 export function blankVariableHazards(
   { blanks = [] }: Pick<Project, "blanks">,
-  running: readonly Pick<ServiceJson, "Spec">[],
+  running: readonly ServiceSpecJson[],
   { Services: services }: StackSpecJson,
 ): HazardJson[] {
   if (blanks.length === 0) return [];
-  const deployed = new Map(running.map(({ Spec }) => [Spec.Name, Spec.TaskTemplate.ContainerSpec]));
+  const deployed = new Map(running.map((spec) => [spec.Name, spec.TaskTemplate.ContainerSpec]));
   const places = new Map<string, string[]>();
   for (const { Name = "", TaskTemplate } of services.map(({ Spec }) => Spec)) {
     const { ContainerSpec: container } = TaskTemplate;

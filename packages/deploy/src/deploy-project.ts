@@ -3,7 +3,7 @@ import {
   ClientError,
   isClientError,
   type ContainerSpecJson,
-  type ServiceJson,
+  type StackPlanJson,
   type StackSpecJson,
 } from "@waggle/client";
 import { formatNotice, type Project } from "@waggle/compose";
@@ -14,6 +14,8 @@ import type { ShipOptions } from "./artifacts/ship-context.ts";
 import { blankVariableHazards } from "./blank-variables.ts";
 import { type Deployment, createDeployment, readDeployed, repeatWhileDown } from "./deployment.ts";
 import { ImageDetails } from "./images/image-details.ts";
+import { ImageRequests } from "./images/image-requests.ts";
+import type { DeployedImages } from "./images/tag-users.ts";
 import type { DeployOptions } from "./options.ts";
 import { readRevisionSource } from "./revision-source.ts";
 import { secretsInConfigs, secretsInSources } from "./secret-files/hazards.ts";
@@ -40,16 +42,23 @@ export async function deployProject(
   // Read this first: the user may edit or commit while the builds run.
   const reading = readRevisionSource(deployment, { directory, message });
   const translated = await translate(deployment, project);
-  const spec = await shipProject(deployment, translated);
-  const ownHazards = blankVariableHazards(project, translated.running, spec);
+  const images = new ImageRequests(translated.translation, translated.deployed, options.pull);
+  const spec = await shipProject(deployment, translated, images);
+  const ownHazards = blankVariableHazards(project, translated.deployed.services, spec);
   const source = await reading;
   const timeout = timeoutMs === undefined ? undefined : Math.round(timeoutMs * 1e6);
   const request = { Spec: spec, OnFailure: onFailure, Timeout: timeout };
   const data = new VolumeSeeder(deployment, translated);
+  // A plan comes after the deployments that this one has waited for.
+  const confirm = async (plan: StackPlanJson): Promise<boolean> => {
+    images.requireStillCurrent(await repeatWhileDown(deployment, () => readDeployed(deployment)));
+    return (await options.confirm?.(plan)) ?? true;
+  };
   try {
     await data.settle();
     return await applyToStack(deployment, request, {
       ...options,
+      confirm,
       data,
       source,
       directory,
@@ -64,7 +73,7 @@ export async function deployProject(
 
 /** A translated project, and the services that its stack had at that time. */
 interface ShippableProject extends TranslatedProject {
-  readonly running: readonly ServiceJson[];
+  readonly deployed: DeployedImages;
 }
 
 /** Adds the file and line to a refusal of the managers. */
@@ -92,20 +101,20 @@ export async function translate(
   });
   const translation = await translateWithGit(deployment, project, deployed);
   deployment.emit({ type: "translated", notices: [...project.notices, ...translation.notices] });
-  return { ...project, translation, running: deployed.running };
+  return { ...project, translation, deployed };
 }
 
 /** Builds and uploads the sources, and completes the spec. */
 export async function shipProject(
   deployment: Deployment,
   project: ShippableProject,
-  { sources, toSpec }: Pick<Translation, "sources" | "toSpec"> = project.translation,
+  requests: ImageRequests = new ImageRequests(project.translation, project.deployed),
 ): Promise<StackSpecJson> {
-  const { running } = project;
-  const tasks = new Map(running.map(({ Spec }) => [Spec.Name, Spec.TaskTemplate]));
+  const { services } = project.deployed;
+  const tasks = new Map(services.map(({ Name = "", TaskTemplate }) => [Name, TaskTemplate]));
   await deployment.requireAccepted([
-    ...(await secretsInSources(deployment, project, sources, project.translation.sources)),
-    ...secretsInConfigs(toSpec(new Map(sources.map((source) => [source, ""])))),
+    ...(await secretsInSources(deployment, project, requests.given, project.translation.sources)),
+    ...secretsInConfigs(requests.draft),
   ]);
   const images = new ImageDetails(tasks);
   const secrets = buildSecretVariables(project).map(
@@ -114,8 +123,10 @@ export async function shipProject(
   const shipping: ShipOptions = {
     ...deployment,
     env: { ...deployment.env, ...Object.fromEntries(secrets) },
-    currentImages: running.map(({ Spec }) => Spec.TaskTemplate.ContainerSpec.Image),
-    running: new Map(running.map((service) => [service.Spec.Name, runningFilesOf(service)])),
+    currentImages: services.map(({ TaskTemplate }) => TaskTemplate.ContainerSpec.Image),
+    running: new Map(
+      Array.from(tasks, ([name, task]) => [name, { bundles: bundlesOf(task.ContainerSpec) }]),
+    ),
     projectSources: project.translation.sources,
     leaveOut: filesToLeaveOut(project),
     secrets: project.model.secrets,
@@ -124,11 +135,11 @@ export async function shipProject(
     onConfig: (image, config) => images.configs.set(image, config),
   };
   // If the manager dies, the next one of the context gets the layers that it lacks.
-  const ship = () => shipSources(sources, shipping, images);
-  const spec = toSpec(await repeatWhileDown(deployment, ship));
+  const ship = () => shipSources(requests.sources, shipping, images);
+  const spec = requests.toSpec(await repeatWhileDown(deployment, ship));
   await requireSharedVolumes(deployment, project.translation.volumesFrom, {
     spec,
-    running: running.map(({ Spec }) => Spec),
+    running: services,
     images,
   });
   return { ...spec, Services: spec.Services.map((service) => withImageDetails(service, images)) };
@@ -142,15 +153,6 @@ function buildSecretVariables({ model: { services, jobs, secrets } }: Project): 
   return Object.values({ ...services, ...jobs })
     .flatMap(({ build }) => build?.secrets ?? [])
     .flatMap(({ source = "" }) => secrets?.[source]?.environment ?? []);
-}
-
-/** The image and the bundles that a deployed service has. */
-function runningFilesOf({ Spec: { Labels, TaskTemplate } }: ServiceJson) {
-  return {
-    image: TaskTemplate.ContainerSpec.Image,
-    given: Labels["com.docker.stack.image"],
-    bundles: bundlesOf(TaskTemplate.ContainerSpec),
-  };
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { Client, ClientError, ServiceJson } from "@waggle/client";
+import type { Client, ClientError, PinnedVolumeJson } from "@waggle/client";
 import {
   type Environment,
   isOneOff,
@@ -54,16 +54,15 @@ export function repeatWhileDown<T>(
 }
 
 interface Deployed extends DeployedResources {
-  /** The services of the stack, without its one-off commands. */
-  readonly running: readonly ServiceJson[];
+  readonly volumes: readonly PinnedVolumeJson[];
 }
 
 /**
- * Fetches the stack's deployed services and volumes. Volumes are included even if the stack was
+ * Fetches the stack's deployed services, without one-off commands, and the volumes. Those are included even if the stack was
  * removed.
  */
 export async function readDeployed({ client, stack }: Deployment): Promise<Deployed> {
   const services = (await listStackServices(client, stack)).filter((each) => !isOneOff(each));
   const volumes = await client.volumes.list({ all: true });
-  return { services: services.map(({ Spec }) => Spec), volumes, running: services };
+  return { services: services.map(({ Spec }) => Spec), volumes };
 }

@@ -7,7 +7,7 @@ import type { HazardJson } from "@waggle/client";
  * | --- | --- | --- |
  * | `source-failed` | an image or a folder could not be built, packed or uploaded | no |
  * | `fill-failed` | a folder could not be copied into its new volume | no |
- * | `conflict` | another deployment has changed which folders are volumes | no |
+ * | `conflict` | another deployment has changed which folders are volumes, or the image of a service with data | no |
  * | `declined` | `confirm` refused the plan | no |
  * | `hazard` | a harmful step was not accepted; `hazards` has its code and message | no |
  * | `aborted` | the signal was aborted; the managers complete a revision that was submitted | after the event `submitted` |

@@ -50,6 +50,13 @@ export type DeployEvent =
       readonly bytes: number;
       readonly doneBytes: number;
     }
+  /** The registry of an image is slow or away. It is asked again after the pause. */
+  | {
+      readonly type: "registry-retry";
+      readonly image: string;
+      readonly reason: string;
+      readonly pauseMs: number;
+    }
   /** The managers have begun to copy an image that needs a login from its registry. */
   | { readonly type: "copying"; readonly image: string }
   /**

@@ -22,6 +22,13 @@ export const GIT_LISTING_TIMEOUT_MS = 30_000;
 /** The most output that is read from `git`. It suffices for the names of a bundle's files. */
 export const GIT_OUTPUT_BYTES_MAX: number = 64 * 1024 ** 2;
 
+/** How long a deployment first waits for a registry to name the digest of an image. */
+export const REGISTRY_TIMEOUT_MS = 5_000;
+
+/** The pauses after which a registry is asked again, and how long all attempts may take. */
+export const REGISTRY_PAUSES_MS: readonly number[] = [1_000, 2_000, 4_000, 8_000, 15_000];
+export const REGISTRY_OUTAGE_MS_MAX = 60_000;
+
 /** The maximum length of a revision message, in characters. A longer one is truncated. */
 export const MESSAGE_CHARACTERS_MAX = 200;
 

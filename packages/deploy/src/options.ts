@@ -47,6 +47,11 @@ export interface DeployOptions extends ApplyOptions {
    * subject of the Git commit.
    */
   readonly message?: string | undefined;
+  /**
+   * The services, such as `db`, that get the newest image of their tag although they have data or
+   * `pull_policy: missing`. `true` means all. Default: none.
+   */
+  readonly pull?: boolean | readonly string[] | undefined;
   /** What the managers do when a service fails. Default: `rollback`. */
   readonly onFailure?: "rollback" | "stop" | undefined;
   /** How long each service may take to become ready. Default: that of the managers. */

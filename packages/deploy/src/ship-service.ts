@@ -3,6 +3,7 @@ import type { Project } from "@waggle/compose";
 import type { Source } from "@waggle/compose/stack";
 import { shipProject, translate } from "./deploy-project.ts";
 import { type Deployment, createDeployment } from "./deployment.ts";
+import { ImageRequests } from "./images/image-requests.ts";
 import type { ApplyOptions } from "./options.ts";
 import { VolumeSeeder, type TranslatedProject } from "./volumes/volume-seeder.ts";
 
@@ -31,7 +32,8 @@ export async function shipService(
     withOnly(name, translation.toSpec(new Map([...placeholders, ...references])));
   const needed = namesIn(toSpec(placeholders));
   const sources = translation.sources.filter((source) => needed.includes(placeholders.get(source)));
-  const spec = await shipProject(deployment, translated, { sources, toSpec });
+  const images = new ImageRequests({ sources, toSpec }, translated.deployed);
+  const spec = await shipProject(deployment, translated, images);
   await prepareVolumes(deployment, translated, spec);
   return spec;
 }

@@ -4,7 +4,7 @@ import type { Source } from "@waggle/compose/stack";
 import { BlobLocks } from "./artifacts/blob-locks.ts";
 import { openDigestCache } from "./artifacts/digest-cache.ts";
 import type { ShipOptions } from "./artifacts/ship-context.ts";
-import { aborted, DeployError } from "./errors.ts";
+import { aborted, DeployError, isDeployError } from "./errors.ts";
 import { createBuilders, type ImageShipContext } from "./images/engines.ts";
 import type { ImageDetails } from "./images/image-details.ts";
 import { resolveImage } from "./images/resolve-image.ts";
@@ -22,14 +22,23 @@ export async function shipSources(
 ): Promise<Map<Source, string>> {
   const stop = new AbortController();
   const stopListening = onAbort(options.signal, () => stop.abort(aborted()));
+  const notices = new Set<string>();
+  let asking = Promise.resolve();
   const shipment: ImageShipContext = {
     ...options,
     cache: await openDigestCache(options.env),
     locks: new BlobLocks(),
     builders: createBuilders(options),
     builds: new Map(),
+    lookups: new Map(),
     signal: stop.signal,
-    notify: (subject, message) => options.emit({ type: "notice", subject, message }),
+    notify: (subject, message) => {
+      if (notices.has(subject + message)) return;
+      notices.add(subject + message);
+      options.emit({ type: "notice", subject, message });
+    },
+    // A terminal asks one question at a time, and none after a refusal.
+    requireAccepted: (hazards) => (asking = asking.then(() => options.requireAccepted(hazards))),
   };
   const references = new Map<Source, string>();
   const work = async (queue: Source[]): Promise<void> => {
@@ -62,6 +71,7 @@ export async function shipSources(
  * try again.
  */
 function failureOf({ name }: Source, cause: unknown): Error {
+  if (isDeployError(cause) && cause.code === "hazard") return cause;
   const message = `${name}: ${messageOf(cause).replace(/[.\s]+$/, "")}. No service was changed.`;
   if (!isClientError(cause) || !(isUnanswered(cause) || lacksLeader(cause))) {
     return new DeployError("source-failed", message, { cause });

@@ -20,7 +20,7 @@ async function read(keys: string, env: Record<string, string>) {
 
 async function hazardsOf(keys: string, before: Record<string, string>, after: typeof before) {
   const [old, next] = [await read(keys, before), await read(keys, after)];
-  const running = old.spec.Services as Parameters<typeof blankVariableHazards>[1];
+  const running = old.spec.Services.map(({ Spec }) => Spec);
   return blankVariableHazards(next.project, running, next.spec).map(({ Message }) => Message);
 }
 

@@ -119,7 +119,7 @@ test("a mounted folder is whole, and a notice names all that differs", async () 
   // Once the service is deployed, only what is new is said.
   const earlier = notices();
   await symlink("/etc", join(path, "etc"));
-  const running = new Map([["shop_api", { image: "a", given: "a" }]]);
+  const running = new Map([["shop_api", {}]]);
   await ship(source, { leaveOut: [join(path, "password.txt")], running });
   expect(notices().slice(earlier.length)).toMatch(/^.*lead out of it: etc, python\n$/);
 });

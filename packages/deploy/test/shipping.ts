@@ -12,6 +12,7 @@ import { onTestFinished } from "vitest";
 import { createDeployment } from "../src/deployment.ts";
 import type { DeployEvent } from "../src/events.ts";
 import type { ImageDetails } from "../src/images/image-details.ts";
+import type { ImageRequest } from "../src/images/image-requests.ts";
 import { shipSources } from "../src/ship.ts";
 import type { ShipOptions } from "../src/artifacts/ship-context.ts";
 
@@ -39,7 +40,7 @@ export async function createLaptop(client: Client, env: Readonly<Record<string, 
     onEvent: (event) => events.push(event),
   });
   const ship = async (
-    source: Source,
+    source: Source | ImageRequest,
     options: Partial<ShipOptions> = {},
     details?: ImageDetails,
   ): Promise<string> =>

@@ -42,6 +42,11 @@ export function renderEvent(stack: string, event: DeployEvent, isTerminal: boole
       return `${event.source}: uploading ${sizeText(event.bytes)}\n`;
     case "upload-progress":
       return `${event.source}: ${sizeText(event.doneBytes)} of ${sizeText(event.bytes)}\n`;
+    case "registry-retry":
+      return renderLine(
+        event.image,
+        `asking its registry again in ${event.pauseMs / 1e3} s (${event.reason})`,
+      );
     case "copying":
       return renderLine(event.image, "needs a login, so the managers keep a copy");
     case "notice":

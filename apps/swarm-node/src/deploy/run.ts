@@ -2,7 +2,7 @@
 // progress, and the addresses at the end.
 import { InvalidArgumentError } from "commander";
 import type { Client } from "@waggle/client";
-import type { LoadOptions } from "@waggle/compose";
+import type { LoadOptions, Project } from "@waggle/compose";
 import {
   type ApplyOptions,
   DeployError,
@@ -36,6 +36,7 @@ export interface ApplyFlags {
 /** The options of `deploy`. */
 export interface DeployFlags extends ApplyFlags {
   readonly message?: string;
+  readonly pull?: true | readonly string[];
   readonly rollback: boolean;
   readonly point: boolean;
   /** In nanoseconds. */
@@ -72,6 +73,7 @@ export async function runDeploy(
       return agrees;
     },
     message: flags.message,
+    pull: pullOf(flags, project),
     withoutPoint: !flags.point,
     onFailure: flags.rollback ? "rollback" : "stop",
     timeoutMs: flags.timeout && flags.timeout / 1e6,
@@ -123,6 +125,11 @@ export function requireConsent({ yes, dryRun }: ApplyFlags, io: CliIo): void {
   throw new InvalidArgumentError(
     "there is no terminal to confirm the plan. Nothing changed. Add --yes to apply it, or --dry-run to see it.",
   );
+}
+
+/** `--pull always` is how Compose spells a pull of all services. */
+function pullOf({ pull }: DeployFlags, { model }: Project): DeployOptions["pull"] {
+  return (String(pull) === "always" && !Object.hasOwn(model.services, "always")) || pull;
 }
 
 async function confirmPlan({ yes }: Pick<ApplyFlags, "yes">, io: CliIo): Promise<boolean> {

@@ -18,7 +18,8 @@ export function ownImage(context: ServiceContext): string {
     }
   }
   const aliases = [`service:${context.key}`, ...builtNamesOf(model, context.key, service)];
-  return sources.add({ kind: "build", name, build, image: service.image, aliases, platform });
+  const named = { image: service.image, aliases, platform, pullPolicy: service.pull_policy };
+  return sources.add({ kind: "build", name, build, ...named });
 }
 
 /** Tells the nodes to use the images that they have. */
@@ -65,6 +66,7 @@ export function namedImage(
     build,
     image: builder.image,
     platform: builder.platform ?? platform,
+    pullPolicy: builder.pull_policy,
   });
 }
 

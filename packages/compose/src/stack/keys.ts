@@ -248,7 +248,7 @@ const SERVICE: Rows<Service> = {
   profiles: READ,
   provider: MODELS,
   pull_policy: supported(
-    "`missing` and `never` keep the image that the service runs, or that a node has. `never` pulls nothing",
+    "`missing` and `never` keep the image that the service runs, or that a node has. `always` also renews that of a service with data",
   ),
   read_only: CONTAINERS,
   restart: supported("the restart policy; `deploy.restart_policy` wins"),

@@ -18,6 +18,8 @@ export type Source =
        */
       readonly aliases?: readonly string[] | undefined;
       readonly platform?: string | undefined;
+      /** Decides whether `image` is pulled instead. */
+      readonly pullPolicy?: string | undefined;
     }
   | {
       readonly kind: "image";

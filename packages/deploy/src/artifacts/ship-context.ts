@@ -1,3 +1,4 @@
+import type { Clock } from "@waggle/client";
 import type { ComposeModel } from "@waggle/compose";
 import type { Source } from "@waggle/compose/stack";
 import type { Deployment } from "../deployment.ts";
@@ -10,22 +11,19 @@ export interface Platform {
   readonly Architecture?: string | undefined;
 }
 
-export interface RunningImage {
-  readonly image: string;
-  readonly given: string | undefined;
+export interface RunningFiles {
   /** The digests of the service's bundles. */
   readonly bundles?: readonly string[] | undefined;
 }
 
 /** Options of `shipSources`. */
 export interface ShipOptions extends Deployment {
-  /**
-   * The images that the stack's services have now. A tag keeps its digest while its registry does
-   * not respond.
-   */
+  /** The images that the stack's services have now. */
   readonly currentImages?: readonly string[] | undefined;
-  /** Maps each service name to its current image, and to that image's name in the Compose file. */
-  readonly running?: ReadonlyMap<string, RunningImage> | undefined;
+  /** The stack's services, by their names. */
+  readonly running?: ReadonlyMap<string, RunningFiles> | undefined;
+  /** Times the pauses between the lookups in a registry. Default: the system's. */
+  readonly clock?: Clock | undefined;
   /** All sources of the project. A build may need the image of one that is not shipped. */
   readonly projectSources?: readonly Source[] | undefined;
   /** Absolute paths that no bundle may contain, such as the files of secrets. */
@@ -50,7 +48,7 @@ export interface ShipOptions extends Deployment {
 export interface ShipContext extends ShipOptions {
   readonly cache: DigestCache;
   readonly locks: BlobLocks;
-  /** Emits a notice about a source. */
+  /** Emits a notice about a source, once. */
   readonly notify: (name: string, message: string) => void;
 }
 

@@ -1,3 +1,5 @@
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
 import type { Build } from "@waggle/compose";
 
 /** One image to build. */
@@ -23,6 +25,19 @@ export interface BuildPlan {
  */
 export function isRemote(context: string): boolean {
   return !context.startsWith("/");
+}
+
+/** The Dockerfile of a local context. Builders also accept its name in lower case. */
+export function dockerfileOf({ context, dockerfile = "Dockerfile" }: Build): string {
+  const candidates = [dockerfile, dockerfile.toLowerCase()].map((each) => resolve(context, each));
+  return candidates.find((each) => existsSync(each)) ?? resolve(context, dockerfile);
+}
+
+/** The path of the Dockerfile, if the build needs it from this machine and it is not there. */
+export function missingDockerfileOf(build: Build): string | undefined {
+  if (isRemote(build.context) || build.dockerfile_inline !== undefined) return undefined;
+  const file = dockerfileOf(build);
+  return existsSync(file) ? undefined : file;
 }
 
 /** The arguments that have a value. The others keep the default of the Dockerfile. */

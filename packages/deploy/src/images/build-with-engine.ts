@@ -1,6 +1,5 @@
-import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { createGzip } from "node:zlib";
 import type { Build } from "@waggle/compose";
@@ -9,7 +8,14 @@ import { readIgnoreFile } from "../artifacts/dockerignore.ts";
 import { STORED_IMAGE_HOST } from "../artifacts/names.ts";
 import { ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
 import { loadBuildCredentials, loginsHeader } from "./build-credentials.ts";
-import { argumentsOf, type BuildPlan, extraHostsOf, isRemote, ulimitsOf } from "./build-plan.ts";
+import {
+  argumentsOf,
+  dockerfileOf,
+  type BuildPlan,
+  extraHostsOf,
+  isRemote,
+  ulimitsOf,
+} from "./build-plan.ts";
 import { createTraceReader } from "./buildkit-trace.ts";
 import { credentialsFor } from "./credentials.ts";
 import { proxyArguments } from "./docker-cli.ts";
@@ -149,9 +155,8 @@ export async function readDockerfileImages(build: Build): Promise<string[]> {
 export async function readDockerfile(
   build: Build,
 ): Promise<{ file: string; dockerfile: string; ignoreFile?: string }> {
-  const { context, dockerfile: name = "Dockerfile", dockerfile_inline: inline } = build;
-  const candidates = [name, name.toLowerCase()].map((each) => resolve(context, each));
-  const file = candidates.find((each) => existsSync(each)) ?? resolve(context, name);
+  const { dockerfile_inline: inline } = build;
+  const file = dockerfileOf(build);
   if (inline !== undefined) return { file, dockerfile: inline };
   return { file, dockerfile: await readFile(file, "utf8"), ignoreFile: `${file}.dockerignore` };
 }

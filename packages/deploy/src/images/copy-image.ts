@@ -8,14 +8,25 @@ import { type ImageShipContext, pullImage } from "./engines.ts";
 
 export type ImageCopy = NonNullable<ContainerSpecJson["ImageCopy"]>;
 
-/** True unless the registry is known to serve the image without a login. */
-export async function needsLogin(shipment: ImageShipContext, image: string): Promise<boolean> {
-  return !("digest" in (await lookUpImage(shipment, image, undefined)));
+/**
+ * Whether the registry may refuse the image without a login.
+ * @param isResolved - Whether it has answered with the login in this deployment.
+ */
+export async function needsLogin(
+  shipment: ImageShipContext,
+  image: string,
+  isResolved: boolean,
+): Promise<boolean> {
+  const lookup = await lookUpImage(shipment, { image });
+  if ("digest" in lookup) return false;
+  if (lookup.failure === "denied" || lookup.failure === "absent") return true;
+  // The registry may limit only anonymous requests. If it is away, a later deployment copies.
+  return isResolved && isNew(shipment, image);
 }
 
 /**
- * Stores a copy of a registry's image on the managers. A failure is only a notice, because nodes
- * can still pull the image.
+ * Stores a copy of a registry's image on the managers. If that fails, a new image is a hazard. For
+ * one that already runs, each deployment tries again.
  */
 export async function copyImage(
   shipment: ImageShipContext,
@@ -25,8 +36,6 @@ export async function copyImage(
 ): Promise<ImageCopy | undefined> {
   const { builders, emit, notify, signal } = shipment;
   const name = image.replace(/@.*/, "");
-  const warn = (start: string): void =>
-    notify(name, `${start} can pull the image only while your login is valid`);
   const platforms = (await builders.platforms()).filter((each) =>
     offered.some(({ OS, Architecture }) => each === `${OS}/${Architecture}`),
   );
@@ -35,16 +44,26 @@ export async function copyImage(
     const copy = await store(shipment, image, registryAuth, platforms[0] ?? "");
     const others = platforms.filter((each) => !each.endsWith(`/${copy.Architecture}`));
     if (others.length > 0) {
-      warn(`the managers' copy is for ${copy.Architecture}. Nodes with ${others.join(" or ")}`);
+      notify(
+        name,
+        `the managers' copy is for ${copy.Architecture}. Nodes with ${others.join(" or ")} pull the image with your login`,
+      );
     }
     return copy;
   } catch (error) {
     // Another manager can make the copy.
     const isLost = isClientError(error) && ["unreachable", "interrupted"].includes(error.code);
     if (isLost || signal.aborted) throw error;
-    warn(`the managers got no copy (${messageOf(error)}). Nodes`);
+    if (isNew(shipment, image)) {
+      const Message = `${name}: the managers got no copy (${messageOf(error)}). Once your login expires, a new node, a failover or a scheduled job could not pull the image. Remove that cause, or use a login that does not expire.`;
+      await shipment.requireAccepted([{ Code: "no-image-copy", Message }]);
+    }
     return undefined;
   }
+}
+
+function isNew({ currentImages = [] }: ImageShipContext, image: string): boolean {
+  return !currentImages.includes(image);
 }
 
 /**

@@ -11,6 +11,7 @@ import type { Deployment } from "../deployment.ts";
 import { DOCKER_RESPONSE_TIMEOUT_MS, ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
 import { runProgram, dockerHost } from "./docker-cli.ts";
 import { duplexOf } from "./duplex.ts";
+import type { ImageLookups } from "./registry-lookup.ts";
 
 /** A Docker Engine that can build and export images. */
 export interface Engine {
@@ -214,6 +215,8 @@ export interface ImageShipContext extends ShipContext {
   readonly builders: Builders;
   /** The builds that have started, by source and Engine. Each resolves to a name of its image. */
   readonly builds: Map<string, Promise<string>>;
+  /** The lookups in registries, by image and login. */
+  readonly lookups: Map<string, ImageLookups>;
 }
 
 export function createBuilders({ client, env }: Deployment): Builders {

@@ -32,7 +32,7 @@ export class ImageDetails {
     const logins = dryRun ? [] : [...this.logins].filter(([image]) => image.includes("@"));
     const lacksCopy = async (image: string): Promise<boolean> => {
       const known = this.#copies.get(image);
-      if (known === undefined) return needsLogin(shipment, image);
+      if (known === undefined) return needsLogin(shipment, image, this.platforms.has(image));
       return !(await client.artifacts.has(known.Digest, { signal }));
     };
     const lacking = await Promise.all(logins.map(([image]) => lacksCopy(image)));

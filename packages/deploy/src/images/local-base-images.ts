@@ -62,8 +62,7 @@ async function findConflictingDigest(
   const account = await credentialsFor(image, env);
   const lookup = await queryRegistry(
     { client: engine.api, signal },
-    image,
-    account && encodeHeader(account),
+    { image, registryAuth: account && encodeHeader(account) },
   );
   if (!("digest" in lookup)) return undefined;
   return own.RepoDigests?.some((each) => each.endsWith(lookup.digest)) ? undefined : lookup.digest;

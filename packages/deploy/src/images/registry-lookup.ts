@@ -1,22 +1,43 @@
-import { isClientError } from "@waggle/client";
-import { messageOf } from "@waggle/client/internal";
+import { type Client, isClientError } from "@waggle/client";
+import { messageOf, sleep, systemClock } from "@waggle/client/internal";
+import { noRouteReasonOf } from "@waggle/client/internal/images";
 import { isDigest } from "../artifacts/names.ts";
-import type { Platform } from "../artifacts/ship-context.ts";
+import type { Platform, ShipContext } from "../artifacts/ship-context.ts";
 import type { Deployment } from "../deployment.ts";
-import type { ImageShipContext } from "./engines.ts";
+import { REGISTRY_OUTAGE_MS_MAX, REGISTRY_PAUSES_MS, REGISTRY_TIMEOUT_MS } from "../limits.ts";
 
-/** How long a deployment waits for a registry to name the digest of an image. */
-const REGISTRY_TIMEOUT_MS = 5_000;
+export interface FoundImage {
+  readonly digest: string;
+  readonly platforms: readonly Platform[];
+}
 
-/**
- * The result of a registry lookup. `isAbsent` means that the registry responded, and has no such
- * image.
- */
-export type RegistryLookup =
-  | { readonly digest: string; readonly platforms: readonly Platform[] }
-  | { readonly isAbsent: boolean; readonly why: string };
+export interface FailedLookup {
+  /**
+   * - `absent`: the registry has no such image.
+   * - `denied`: it wants another login. Many registries also say that of an image that they lack.
+   * - `no-route`: its name does not resolve, or no network leads there.
+   * - `away`: it is slow, overloaded or down.
+   */
+  readonly failure: "absent" | "denied" | "no-route" | "away";
+  readonly why: string;
+}
 
-const NO_DIGEST: RegistryLookup = { isAbsent: false, why: "the manager reached no registry" };
+export type RegistryLookup = FoundImage | FailedLookup;
+
+/** An image, and the value of `X-Registry-Auth` with which to ask for it. */
+export interface RegistryQuery {
+  readonly image: string;
+  readonly registryAuth?: string | undefined;
+  readonly timeoutMs?: number;
+}
+
+/** What a lookup needs of a shipment. */
+interface LookupContext extends ShipContext {
+  readonly builders: Record<"local" | "manager", () => Promise<{ api: Client } | undefined>>;
+}
+
+const TIMED_OUT: FailedLookup = { failure: "away", why: "no answer in time" };
+const NO_DIGEST: FailedLookup = { failure: "no-route", why: "the manager reached no registry" };
 
 interface Distribution {
   readonly Descriptor: { readonly digest: string };
@@ -26,12 +47,13 @@ interface Distribution {
 /** Looks up an image in its registry through the Engine behind `client`. */
 export async function queryRegistry(
   { client, signal }: Pick<Deployment, "client" | "signal">,
-  image: string,
-  registryAuth: string | undefined,
+  { image, registryAuth, timeoutMs = REGISTRY_TIMEOUT_MS }: RegistryQuery,
 ): Promise<RegistryLookup> {
+  // The Engine would report a server error.
+  if (/^(?:sha256:)?[\da-f]{64}$/.test(image)) return { failure: "absent", why: "it is an id" };
   const headers = registryAuth === undefined ? {} : { "x-registry-auth": registryAuth };
   try {
-    const options = { headers, signal, timeoutMs: REGISTRY_TIMEOUT_MS };
+    const options = { headers, query: { failures: true }, signal, timeoutMs };
     const answer = await client.request("GET", `/distribution/${image}/json`, options);
     const { Descriptor, Platforms } = answer as Distribution;
     const { digest } = Descriptor;
@@ -46,9 +68,16 @@ export async function queryRegistry(
     if (!isClientError(error) || error.code === "unreachable" || error.code === "interrupted") {
       throw error;
     }
-    const why = error.code === "timeout" ? "its registry did not answer in time" : messageOf(error);
-    return { isAbsent: error.status === 404, why };
+    if (error.code === "timeout") return TIMED_OUT;
+    const why = messageOf(error);
+    return { failure: failureOf(error.status, why), why };
   }
+}
+
+function failureOf(status: number, message: string): FailedLookup["failure"] {
+  if (status === 400 || status === 404) return "absent";
+  if (status === 401 || status === 403) return "denied";
+  return noRouteReasonOf(message) === undefined ? "away" : "no-route";
 }
 
 /**
@@ -56,13 +85,51 @@ export async function queryRegistry(
  * machine if the manager has no Engine.
  */
 export async function lookUpImage(
-  shipment: ImageShipContext,
-  image: string,
-  registryAuth: string | undefined,
+  shipment: LookupContext,
+  query: RegistryQuery,
 ): Promise<RegistryLookup> {
   const { builders, signal } = shipment;
-  const answer = await queryRegistry(shipment, image, registryAuth);
+  const answer = await queryRegistry(shipment, query);
   if (answer !== NO_DIGEST || (await builders.manager()) !== undefined) return answer;
   const engine = await builders.local();
-  return engine ? queryRegistry({ client: engine.api, signal }, image, registryAuth) : answer;
+  return engine ? queryRegistry({ client: engine.api, signal }, query) : answer;
+}
+
+/** The lookups of one image in one deployment. Its services share them, and so get one digest. */
+export class ImageLookups {
+  readonly #shipment: LookupContext;
+  readonly #query: RegistryQuery;
+  #first: Promise<RegistryLookup> | undefined;
+  #last: Promise<RegistryLookup> | undefined;
+
+  constructor(shipment: LookupContext, query: RegistryQuery) {
+    this.#shipment = shipment;
+    this.#query = query;
+  }
+
+  /** The result of one short attempt. */
+  once(): Promise<RegistryLookup> {
+    return (this.#first ??= lookUpImage(this.#shipment, this.#query));
+  }
+
+  /** Asks again while the failure is one of an outage. The first caller defines that. */
+  patiently(isOutage: (lookup: FailedLookup) => boolean): Promise<RegistryLookup> {
+    return (this.#last ??= this.#repeat(isOutage));
+  }
+
+  async #repeat(isOutage: (lookup: FailedLookup) => boolean): Promise<RegistryLookup> {
+    const { clock = systemClock, emit, signal } = this.#shipment;
+    const deadlineMs = clock.now() + REGISTRY_OUTAGE_MS_MAX;
+    let lookup = await this.once();
+    let timeoutMs = REGISTRY_TIMEOUT_MS;
+    for (const pauseMs of REGISTRY_PAUSES_MS) {
+      if (lookup === TIMED_OUT) timeoutMs *= 3;
+      timeoutMs = Math.min(timeoutMs, deadlineMs - clock.now() - pauseMs);
+      if ("digest" in lookup || !isOutage(lookup) || timeoutMs <= 0) break;
+      emit({ type: "registry-retry", image: this.#query.image, reason: lookup.why, pauseMs });
+      await sleep(clock, pauseMs, signal);
+      lookup = await lookUpImage(this.#shipment, { ...this.#query, timeoutMs });
+    }
+    return lookup;
+  }
 }

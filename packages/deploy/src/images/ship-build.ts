@@ -1,7 +1,7 @@
 import { messageOf } from "@waggle/client/internal";
 import { BUILD_OUTPUT_CHARS_MAX } from "../limits.ts";
 import { loadBuildGraph, type BuildNode, buildsIn, contextsOf } from "./build-graph.ts";
-import type { BuildPlan } from "./build-plan.ts";
+import { type BuildPlan, missingDockerfileOf } from "./build-plan.ts";
 import { buildWithBuildx } from "./build-with-buildx.ts";
 import { buildWithEngine, keyForBuildx } from "./build-with-engine.ts";
 import {
@@ -41,7 +41,10 @@ interface BuildRequest {
 
 /** Builds an image, stores it on the managers, and returns its name there. */
 export async function shipBuild(shipment: ImageShipContext, source: BuildSource): Promise<string> {
-  const all = shipment.projectSources?.filter((each) => each.kind === "build") ?? [];
+  // An image that cannot be built here comes from its registry, also as a base.
+  const all = (shipment.projectSources ?? [])
+    .filter((each) => each.kind === "build")
+    .filter(({ image, build }) => image === undefined || missingDockerfileOf(build) === undefined);
   const node = await loadBuildGraph(source, all);
   const request = await chooseBuildTarget(shipment, node);
   const { engine } = request;
@@ -65,16 +68,17 @@ export async function shipBuild(shipment: ImageShipContext, source: BuildSource)
 
 /** Chooses the Engine and the platform of a build. @throws Error if no Engine can build it. */
 export async function chooseBuildTarget(
-  shipment: Pick<ImageShipContext, "builders" | "notify">,
+  shipment: Pick<ImageShipContext, "builders" | "notify" | "running">,
   node: BuildNode,
 ): Promise<BuildRequest> {
   const { builders, notify } = shipment;
   const { source } = node;
   const [platform, local] = await Promise.all([choosePlatform(shipment, source), builders.local()]);
-  if (source.platform === undefined && (await builders.platforms()).length > 1) {
+  const isNew = shipment.running?.has(source.name) !== true;
+  if (isNew && source.platform === undefined && (await builders.platforms()).length > 1) {
     notify(
-      source.name,
-      `the image is built for ${platform}, and runs only on such nodes. "platform" chooses another one`,
+      "builds",
+      `images are built for ${platform}, and run only on such nodes. "platform" chooses another one`,
     );
   }
   const [key] = buildsIn(node).flatMap((each) => keyForBuildx(each.source.build) ?? []);

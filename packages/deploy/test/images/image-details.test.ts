@@ -1,4 +1,4 @@
-import { type Client, ClientError, type TaskSpecJson } from "@waggle/client";
+import { type Client, ClientError, type HazardJson, type TaskSpecJson } from "@waggle/client";
 import { expect, test } from "vitest";
 import type { ImageShipContext } from "../../src/images/engines.ts";
 import { ImageDetails } from "../../src/images/image-details.ts";
@@ -31,6 +31,7 @@ function setup(running: Record<string, TaskSpecJson>, answers: object[] = [], dr
       platforms: () => Promise.resolve(["linux/amd64"]),
     },
     emit: ({ type }: { type: string }) => events.push(type),
+    requireAccepted: ([hazard]: HazardJson[]) => Promise.resolve(events.push(hazard!.Code)),
     notify: (_: string, message: string) => events.push(message),
   } as unknown as ImageShipContext;
   const images = new ImageDetails(new Map(Object.entries(running)));
@@ -73,12 +74,12 @@ test("a copy is made again only if the managers have lost it", async () => {
   expect([await copy(), events]).toEqual([ImageCopy, ["copying"]]);
 });
 
-test("a notice names a failed copy, and the nodes that cannot run a copy", async () => {
+test("a failed copy is a hazard, and a notice names the nodes that cannot run a copy", async () => {
   const failed = setup({}, [refusal(401), refusal(404)]);
   expect(await failed.copy()).toBeUndefined();
-  expect(failed.events.at(-1)).toMatch(/got no copy.*only while your login is valid/);
+  expect(failed.events.at(-1)).toBe("no-image-copy");
   const { images, copy, events } = setup({}, [refusal(401), ImageCopy]);
   images.platforms.set(Image, linux("amd64", "arm64", "s390x"));
   await copy();
-  expect(events.at(-1)).toContain("is for arm64. Nodes with linux/amd64 can pull");
+  expect(events.at(-1)).toContain("is for arm64. Nodes with linux/amd64 pull");
 });

@@ -1,113 +1,17 @@
 import { randomBytes } from "node:crypto";
-import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { readFile, rm, writeFile } from "node:fs/promises";
-import { createServer } from "node:http";
 import { join } from "node:path";
-import { buffer } from "node:stream/consumers";
-import { gzipSync } from "node:zlib";
 import { ClientError } from "@waggle/client";
-import { pack } from "tar-stream";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { buildxArguments } from "../../src/images/build-with-buildx.ts";
 import { ImageDetails } from "../../src/images/image-details.ts";
 import { PUSH_FROM_BYTES } from "../../src/limits.ts";
 import { createLaptop, createManager, digestOf, folderWith } from "../shipping.ts";
+import { DIGEST, encode, startEngine } from "./engine.ts";
 
-type Layout = "old" | "plain" | "compressed" | "zstd";
-
-const DIGEST = digestOf(Buffer.from("in a registry"));
 const WEB = { kind: "image", name: "shop_web", image: "example.test/web:1" } as const;
 const LOCAL = { ...WEB, pullPolicy: "never" };
-
-function encode(layout: Layout, layer: Buffer): Buffer {
-  if (layout === "zstd") return Buffer.concat([Buffer.from("28b52ffd", "hex"), layer]);
-  return layout === "compressed" ? gzipSync(layer) : layer;
-}
-
-/** What `docker save` writes. */
-function save(layout: Layout, layers: readonly Buffer[]): Promise<Buffer> {
-  const archive = pack();
-  const add = (content: Buffer, oldEnding: string): string => {
-    const hex = digestOf(content).slice(7);
-    const name = layout === "old" ? `${hex.slice(1)}0${oldEnding}` : `blobs/sha256/${hex}`;
-    archive.entry({ name }, content);
-    return name;
-  };
-  const Layers = layers.map((each) => add(encode(layout, each), "/layer.tar"));
-  const Config = add(Buffer.from(JSON.stringify({ diff_ids: layers.map(digestOf) })), ".json");
-  archive.entry({ name: "manifest.json" }, JSON.stringify([{ Config, Layers }]));
-  archive.finalize();
-  return buffer(archive as AsyncIterable<Buffer>);
-}
-
-/** An Engine that has one image under all names, except for those in `others`. */
-async function startEngine(layout: Layout, Architecture = "amd64") {
-  const path = join(await folderWith(), "docker.sock");
-  const engine = {
-    env: { DOCKER_HOST: `unix://${path}` },
-    layers: [Buffer.alloc(300_000, "base"), Buffer.from("code")],
-    others: new Map<string, Buffer[]>(),
-    saves: 0,
-    builds: 0,
-    Components: [] as { Name: string }[],
-    isPulled: true,
-    /** What lacks a layer, until a build has downloaded it. */
-    incomplete: undefined as "description" | "export" | undefined,
-    RepoDigests: [`example.test/web@${DIGEST}`],
-    pushed: [] as string[],
-  };
-  /** As the image store of containerd does. */
-  const push = async (name: string): Promise<void> => {
-    const blobs = `http://${name.replace("/", "/v2/")}/blobs`;
-    for (const layer of engine.layers) {
-      const body = encode(layout, layer);
-      if ((await fetch(`${blobs}/${digestOf(body)}`, { method: "HEAD" })).ok) continue;
-      engine.pushed.push(digestOf(layer));
-      await fetch(`${blobs}/uploads/1?digest=${digestOf(body)}`, { method: "PUT", body });
-    }
-  };
-  const server = createServer(({ url = "", headers }, response) => {
-    const [other, layers = engine.layers] =
-      [...engine.others].find(([name]) => url.includes(name)) ?? [];
-    const RootFS = { Layers: layers.map(digestOf) };
-    const Id = other ?? digestOf(Buffer.concat(layers));
-    engine.isPulled ||= url.includes("/images/create");
-    const [, pushedName] = /images\/(.*)\/push/.exec(url) ?? [];
-    if (url.startsWith("/build")) {
-      engine.builds++;
-      engine.incomplete = undefined;
-    }
-    const { incomplete, RepoDigests, Components } = engine;
-    const image = {
-      Id,
-      aux: { ID: Id },
-      Architecture,
-      RootFS,
-      RepoTags: ["web"],
-      RepoDigests,
-      Size: 0,
-    };
-    const empty = incomplete === "description" &&
-      url.includes("/images/") && { Os: "", RootFS: {} };
-    if (pushedName !== undefined) {
-      void Promise.allSettled([push(pushedName)]).then(() => response.end());
-    } else if (url.includes("/distribution/")) {
-      response
-        .writeHead("x-registry-auth" in headers ? 200 : 401)
-        .end(JSON.stringify({ Descriptor: { digest: DIGEST } }));
-    } else if (url.includes("/images/") && !engine.isPulled) response.writeHead(404).end("{}");
-    else if (url.endsWith("/get")) {
-      engine.saves++;
-      void save(layout, layers.slice(incomplete ? 1 : 0)).then((archive) => response.end(archive));
-    } else {
-      response.end(JSON.stringify({ ...image, Os: "linux", Arch: "amd64", Components, ...empty }));
-    }
-  });
-  await once(server.listen(path), "listening");
-  onTestFinished(() => void server.close());
-  return engine;
-}
 
 const failing = (status: number) => () =>
   Promise.reject(new ClientError("refused", "no such luck", { status }));
@@ -283,8 +187,11 @@ test.each(["description", "export"] as const)(
 
     Object.assign(engine, { incomplete, RepoDigests: [] });
     const { ship } = await createLaptop(createManager().client, engine.env);
-    const running = new Map([[WEB.name, { image, given: WEB.image }]]);
-    await expect(ship(LOCAL, { running })).rejects.toThrow("cannot export the image");
+    await expect(ship({ ...LOCAL, current: image })).rejects.toMatchObject({
+      hazards: [
+        { Code: "stale-image", Message: expect.stringContaining("cannot export") as string },
+      ],
+    });
   },
 );
 
@@ -293,7 +200,7 @@ test("with pull_policy never, the managers get no login with which to copy the i
   const { ship } = await createLaptop(createManager().client, { DOCKER_AUTH_CONFIG });
   const onRegistryAuth = vi.fn();
   await ship({ ...LOCAL, image: `${WEB.image}@${DIGEST}` }, { onRegistryAuth });
-  await ship(LOCAL, { onRegistryAuth, currentImages: [`${WEB.image}@${DIGEST}`] });
+  await ship({ ...LOCAL, current: `${WEB.image}@${DIGEST}` }, { onRegistryAuth });
   expect(onRegistryAuth).not.toHaveBeenCalled();
 });
 
@@ -356,28 +263,11 @@ test("a tag gets its digest, with the user's credentials", async () => {
   expect(account()).toMatchObject({ username: "bob", password: "c" });
 });
 
-test("a tag keeps its present digest while its registry is down or refuses the login", async () => {
-  const engine = await startEngine("plain");
-  const currentImages = [`${WEB.image}0@${DIGEST}`, `${WEB.image}@${DIGEST}`];
-  for (const status of [500, 401, 403]) {
-    const { ship } = await createLaptop(createManager(failing(status)).client, engine.env);
-    expect(await ship(WEB, { currentImages })).toBe(currentImages[1]);
-  }
-  const without = await createLaptop(createManager(failing(404)).client, engine.env);
-  expect(await without.ship(WEB, { currentImages })).toMatch(/^waggle\.invalid\//);
-});
-
 test.each(["missing", "never"])("pull_policy %s keeps the service's image", async (pullPolicy) => {
   const moved = () => Promise.resolve({ Descriptor: { digest: digestOf(Buffer.from("newer")) } });
   const { client } = createManager(moved);
   const kept = async (image: string, env = {}) =>
-    (await createLaptop(client, env)).ship(
-      { ...WEB, pullPolicy },
-      {
-        currentImages: [`${WEB.image}@${digestOf(Buffer.from("of another service"))}`, image],
-        running: new Map([[WEB.name, { image, given: WEB.image }]]),
-      },
-    );
+    (await createLaptop(client, env)).ship({ ...WEB, pullPolicy, current: image });
   const { env } = await startEngine("plain");
   for (const image of [`${WEB.image}@${DIGEST}`, WEB.image]) {
     expect(await kept(image, env)).toBe(image);
@@ -426,7 +316,7 @@ test("a tag stays as it is if only this machine has it, for another architecture
   const engine = await startEngine("plain", "arm64");
   const { ship, notices } = await createLaptop(createManager(failing(404)).client, engine.env);
   expect(await ship(WEB)).toBe(WEB.image);
-  expect(notices()).toMatch(/is for linux\/arm64, not for linux\/amd64\n.*no such luck/);
+  expect(notices()).toMatch(/no such luck.*is for linux\/arm64, not for linux\/amd64/);
 });
 
 test.each([

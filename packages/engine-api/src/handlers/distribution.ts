@@ -1,4 +1,5 @@
 import type { IncomingMessage } from "node:http";
+import { noRouteReasonOf } from "@waggle/client/internal/images";
 import { executorFor } from "@waggle/swarm-state/internal";
 import { queryEngine, readResponseText } from "../engine/query-engine.ts";
 import { forwardToEngine } from "../engine/forward.ts";
@@ -24,7 +25,9 @@ async function inspect(exchange: Exchange): Promise<Reply> {
   const image = imageOf(exchange);
   if (executorFor(image) === "process") return withoutDigest();
   if (ports.engine?.() === undefined) return inspectForUser(exchange, image);
-  if (!(await isOnlyHere(ports, image))) return forwardToEngine(exchange);
+  // `deploy` must tell a registry that is away from one that lacks the image.
+  if (exchange.query.has("failures") || !(await isOnlyHere(ports, image)))
+    return forwardToEngine(exchange);
   const path = request.url ?? "";
   const answer = await queryEngine(ports, { path, headers: requestHeaders(request) });
   return answer === undefined ? withoutDigest() : json(JSON.parse(answer.text));
@@ -46,7 +49,8 @@ async function inspectForUser(exchange: Exchange, image: string): Promise<Reply>
 /** Hides the Engine's error messages, which can name its proxy or quote another server. */
 async function* withoutErrorText(answer: IncomingMessage): AsyncGenerator<string> {
   const text = await readResponseText(answer.setEncoding("utf8"));
-  const message = `the lookup in the registry failed with status ${answer.statusCode}`;
+  const reason = noRouteReasonOf(text) ?? `status ${answer.statusCode}`;
+  const message = `the lookup in the registry failed with ${reason}`;
   yield answer.statusCode === 200 ? text : JSON.stringify({ message });
 }
 

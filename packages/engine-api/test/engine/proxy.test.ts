@@ -138,6 +138,7 @@ describe("the digest of an image", () => {
     const answer = await given([QUEEN], true, 500);
     // The command line then neither warns nor changes the image's name.
     expect(answer).toMatchObject({ status: 200, json: { Descriptor: { digest: "" } } });
+    expect((await engine.call("GET", `${path}?failures=true`)).status).toBe(500);
   });
 
   test("comes from the registry if it answers", async () => {

@@ -19,6 +19,10 @@ export function addDeployCommand(program: CliCommand, io: CliIo): void {
       "-m, --message <text>",
       "revision description for `stack history` (default: the Git commit subject)",
     )
+    .option(
+      "--pull [service...]",
+      "get the newest image of each tag, also for services with data (default: all services)",
+    )
     .option("--no-rollback", "leave a failed deployment in place for debugging")
     .option("--no-point", "do not create a recovery point of the volumes first")
     .option("--timeout <duration>", "how long each service may take to become ready", duration)

@@ -29,7 +29,6 @@ import { jobWarnings, requireNoAwaitedJob } from "./earlier-jobs.ts";
 import { socketWarnings } from "./engine-socket.ts";
 import { findHazards } from "./hazards/find.ts";
 import { mergeWarnings } from "./merge-warnings.ts";
-import { movedTagWarnings } from "./moved-tags.ts";
 import { clusterWarnings, idleNodeWarnings } from "./placement-warnings.ts";
 import { type Proposal, buildProposal } from "./proposal.ts";
 import { plannedRollout, simulateDeployment } from "./dry-run.ts";
@@ -139,7 +138,6 @@ function warningsBeforeDryRun(
   const view = work.fork.view();
   return [
     ...(mustWait ? [] : jobWarnings(plannedRollout(work, request, proposal), work.time.nowMs)),
-    ...(request.spec === undefined ? [] : movedTagWarnings(view, proposal.content)),
     ...(request.withData === true
       ? [
           ...interruptionWarnings(view, request.name),

@@ -12,7 +12,7 @@ const spec = (tag: string, digit: string) => {
   ]);
 };
 
-test("the plan says that a tag has moved, and warns for a service with data", async () => {
+test("the plan says that a tag has moved", async () => {
   const run = await StagedStack.start();
   await run.submit(spec("postgres:latest", "a"));
   await run.pass(1_000);
@@ -21,7 +21,6 @@ test("the plan says that a tag has moved, and warns for a service with data", as
   expect(await moved("postgres")).toEqual([
     expect.stringMatching(/^update service db; the tag postgres:latest has moved to another image/),
     expect.stringMatching(/^update service tool; the tag postgres:latest has moved/),
-    expect.stringMatching(/so db gets another image.* data in \/data\..*pull_policy: missing/),
   ]);
   expect(await moved("postgres:17")).toEqual([]);
 });

@@ -131,16 +131,6 @@ describe("a VOLUME of the image", () => {
     expect(staged.swarm.tasks("db")).toMatchObject([kept, kept]);
   });
 
-  test("is named by a plan in which the tag of the image has moved", async () => {
-    const at = (digit: string) =>
-      stack([redis("1", { image: `redis@sha256:${digit.repeat(64)}` })]);
-    await staged.deploy(at("1"));
-    await data.put("db.1.data", { a: 1 });
-    expect((await data.plan(at("2"))).warnings).toEqual([
-      expect.stringContaining("It has data in /data"),
-    ]);
-  });
-
   test("is named by a plan that mounts an empty volume in its place", async () => {
     await staged.deploy(stack([redis("1")]));
     await data.put("db.1.data", { a: 1 });
