@@ -29,6 +29,25 @@ export function serviceWarnings(view: View, spec: ServiceSpec): readonly string[
   ];
 }
 
+/**
+ * The warnings for a plan, without the information that the deployed spec has already had.
+ */
+export function newServiceWarnings(
+  view: View,
+  spec: ServiceSpec,
+  before: ServiceSpec | undefined,
+): string[] {
+  const known =
+    before === undefined
+      ? []
+      : [
+          ...networkWarnings(view, before),
+          ...hostnameWarnings(view, before),
+          ...templateWarnings(before),
+        ];
+  return serviceWarnings(view, spec).filter((text) => !known.includes(text));
+}
+
 function ingressWarnings(view: View, spec: ServiceSpec): readonly string[] {
   const shortage = usesIngress(spec) ? ingressShortage(view) : undefined;
   return shortage === undefined ? [] : [`${shortage} ${GROW_INGRESS}`];

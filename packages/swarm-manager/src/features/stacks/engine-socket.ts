@@ -3,8 +3,9 @@ import { followsCompose } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../../planner/placement.ts";
 
 /**
- * Warns about mounts of the Docker socket. Under Compose, a proxy finds all containers of its
+ * Explains new mounts of the Docker socket. Under Compose, a proxy finds all containers of its
  * project through the Engine's socket. In a swarm, it finds those of its node.
+ * @param view - The state before the deployment.
  */
 export function socketWarnings(view: View, { services }: RevisionSpec): string[] {
   const specs = services.map(({ spec }) => spec);
@@ -12,7 +13,8 @@ export function socketWarnings(view: View, { services }: RevisionSpec): string[]
     .filter((spec) => followsCompose(spec) && !spec.mode.type.startsWith("global"))
     .flatMap(({ name, task }) => {
       const socket = task.container.mounts?.find(({ source }) => source.endsWith("/docker.sock"));
-      if (socket === undefined) return [];
+      const earlier = view.byName("service", name)?.spec.task.container.mounts ?? [];
+      if (socket === undefined || earlier.some(({ source }) => source === socket.source)) return [];
       return (
         `${name} mounts ${socket.source}, where it sees only the containers of its own node.` +
         " If it looks for other services there, give them all a placement constraint for one node. For HTTP, `x-routes` reaches all nodes."

@@ -1,6 +1,6 @@
 import type { RevisionSpec, Service, Stack, Transaction, View } from "@waggle/swarm-state";
 import { artifactIdOf, artifactsOf, findArtifact } from "@waggle/swarm-state/internal";
-import { serviceWarnings } from "../../control/methods/service-warnings.ts";
+import { newServiceWarnings } from "../../control/methods/service-warnings.ts";
 import type { ExplainContext } from "../../explain/context.ts";
 import type { ForkWork } from "../../explain/fork.ts";
 import { FINDINGS_MAX } from "../../explain/limits.ts";
@@ -106,6 +106,7 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
         { view, nowMs: time.nowMs, pause },
         service,
         simulation,
+        views.before,
       )) {
         warnings.add(text);
       }
@@ -154,7 +155,11 @@ function warningsAfterDryRun(
 ): string[] {
   const ofClusters = clusterWarnings(views, content, changes);
   if (changes.length === 0) return ofClusters;
-  return [...socketWarnings(views.after, content), ...idleNodeWarnings(views.after), ...ofClusters];
+  return [
+    ...socketWarnings(views.before, content),
+    ...idleNodeWarnings(views.after),
+    ...ofClusters,
+  ];
 }
 
 function plannedPoint(work: ForkWork, request: DeployRequest, proposal: Proposal) {
@@ -224,6 +229,7 @@ async function warningsOf(
   context: ExplainContext,
   service: Service,
   { before }: Simulation,
+  stored: View,
 ): Promise<string[]> {
   const { view } = context;
   await context.pause();
@@ -239,7 +245,7 @@ async function warningsOf(
   ];
   return [
     ...findings.map(({ text, details }) => details.reduce(appendDetail, text)),
-    ...serviceWarnings(view, service.spec),
+    ...newServiceWarnings(view, service.spec, stored.get("service", service.id)?.spec),
   ];
 }
 

@@ -2,17 +2,15 @@ import { type Service, type Task, type View, type Volume, volumeNamed } from "@w
 import {
   blockOf,
   externalSourcesOf,
-  hostPathsOf,
   pathOfPin,
-  STACK_LABEL,
   type VolumeUser,
 } from "@waggle/swarm-state/internal";
 import type { NodeFilter } from "../node-usage.ts";
-import { meetsConstraints } from "../placement.ts";
 import { isStopping, mayStillRun } from "../task-predicates.ts";
 import { copiesOf, conflictingCopies, wouldReport } from "./copies.ts";
 import { isBlockedByMove, type VolumePins } from "./pins.ts";
 import { unpinnedVolumeFilters } from "./released.ts";
+import { sharedPathFilters } from "./shared-paths.ts";
 import { sharerFilters } from "./shared-volumes.ts";
 import { offersVolumes } from "../../rules/offers-volumes.ts";
 
@@ -107,29 +105,6 @@ function externalVolumeFilter({ view }: VolumePins, name: string): NodeFilter {
     explain: (nodes) => `external volume ${name} not on ${nodes}`,
     externalVolume: name,
   };
-}
-
-/**
- * Services of a stack that use one path get the same node, as under Compose, unless their
- * constraints separate them.
- */
-function sharedPathFilters(
-  pins: VolumePins,
-  task: VolumeUser,
-  names: readonly string[],
-): NodeFilter[] {
-  if (names.some((name) => pins.locationOf(name).nodeIds.length > 0)) return [];
-  const stack = task.service.labels[STACK_LABEL] ?? "";
-  const nodeIds = hostPathsOf(task)
-    .filter(({ name, replica }) => replica.slot === 1 && names.includes(name))
-    .flatMap((path) => pins.nodesSharing(path, stack))
-    .filter((id) => {
-      const node = pins.view.get("node", id);
-      return node !== undefined && meetsConstraints(node, task.spec);
-    });
-  if (nodeIds.length === 0) return [];
-  const explain = (nodes: string): string => `the other users of its path are not on ${nodes}`;
-  return [{ name: "volume", passes: ({ node }) => nodeIds.includes(node.id), explain }];
 }
 
 /**

@@ -67,13 +67,16 @@ test("read-only paths can be new, but no sockets, paths of the system, or paths 
   expect(await newPaths(stack([app("db", "1", mounts)]))).toBeUndefined();
 });
 
-test("the plan warns of a mounted socket of the Engine, unless all services have one node", async () => {
+test("the plan explains a new mount of the Engine's socket, unless all services have one node", async () => {
+  const proxy = app("proxy", "1", [bound("/var/run/docker.sock")], { ...COMPOSE, ...on("a") });
   const warningsWith = async (more: object) => {
-    const proxy = app("proxy", "1", [bound("/var/run/docker.sock")], { ...COMPOSE, ...on("a") });
     return (await data.plan(stack([proxy, app("web", "1", [], more)]))).warnings;
   };
   expect(await warningsWith({})).toEqual([
     expect.stringContaining("proxy mounts /var/run/docker.sock, where it sees only"),
   ]);
   expect(await warningsWith(on("a"))).toEqual([]);
+  await data.put("/var/run/docker.sock", { a: 0 });
+  await data.staged.deploy(stack([proxy]));
+  expect(await warningsWith({})).toEqual([]);
 });

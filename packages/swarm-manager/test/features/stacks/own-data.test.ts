@@ -185,7 +185,7 @@ describe("a path of the host", () => {
     expect(data.nodesOf("db")).toEqual(["c"]);
   });
 
-  test("brings the services that use it to one node, unless constraints part them", async () => {
+  test("brings the services that use it to one node", async () => {
     for (const path of ["/srv/db", "/srv/db/dumps"]) await data.put(path, { a: 0, b: 0, c: 0 });
     const backup = job("backup", "1", {
       container: { image: "app", mounts: [bound("/srv/db/dumps")] },
@@ -194,9 +194,6 @@ describe("a path of the host", () => {
       ...on("c"),
       ...after("db", "healthy"),
     });
-    expect((await data.plan(stack([db("1", on("a")), mirror]))).warnings).toEqual([
-      expect.stringContaining("Tasks use /srv/db on a, c"),
-    ]);
     await staged.deploy(stack([db("1"), mirror]));
     await staged.deploy(stack([db("1"), mirror, backup]));
     const nodes = ["db", "mirror", "backup"].flatMap((name) =>
@@ -218,16 +215,6 @@ describe("a path of the host", () => {
       expect(data.nodesOf(name)).toEqual([node]);
     },
   );
-
-  test("leaves the replicas of a reader spread, with a warning", async () => {
-    await data.put("/srv/db", { a: 0, b: 0, c: 0 });
-    const spec = stack([db("1"), app("web", "1", [bound("/srv/db", true)], replicas(3))]);
-    expect((await data.plan(spec)).warnings).toEqual([
-      expect.stringContaining("The replicas of web read /srv/db, which another service writes"),
-    ]);
-    await staged.deploy(spec);
-    expect(data.nodesOf("web").sort()).toEqual(["a", "b", "c"]);
-  });
 
   test("prevents a move of the service's volume, which would strand it", async () => {
     await data.put("/srv/db", { a: 1 });

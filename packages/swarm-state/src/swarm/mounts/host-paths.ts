@@ -42,13 +42,12 @@ export function pathsOverlap(one: string, other: string): boolean {
 
 /**
  * The host paths that can be pinned. Each replica has its own pins, because the same path is
- * another folder on each node. All tasks of a job count as one replica. A one-off command counts as
- * the first replica of its service.
+ * another folder on each node. All tasks of a job count as one replica, and so do all that only read
+ * a path. A one-off command counts as the first replica of its service.
  */
 export function hostPathsOf({ spec, service, slot, jobIteration }: VolumeUser): HostPath[] {
   if (slot === 0) return [];
   const owner = service.labels[ONE_OFF_LABEL] ?? service.name;
-  const own = { service: owner, slot: jobIteration === undefined ? slot : 1 };
   return (spec.container.mounts ?? []).flatMap((mount) => {
     const path = dataPathOf(mount.readOnly ? { ...mount, readOnly: false } : mount);
     if (path === undefined) return [];
@@ -58,6 +57,7 @@ export function hostPathsOf({ spec, service, slot, jobIteration }: VolumeUser): 
     ) {
       return [];
     }
+    const own = { service: owner, slot: jobIteration === undefined && !mount.readOnly ? slot : 1 };
     const name = `${own.service}.${own.slot}:${path}`;
     const replica = { ...own, target: mount.target };
     return name.length > SHORT_TEXT_MAX ? [] : [{ name, path, replica }];

@@ -4,18 +4,13 @@ import {
   type HostPath,
   hostPathsOf,
   localVolumesOf,
-  type VolumeUser,
 } from "@waggle/swarm-state/internal";
 import type { ReplicaName } from "../../../planner/replicas.ts";
 import { isLive } from "../../../planner/task-predicates.ts";
 import { keptVolumesFor } from "../../../planner/volumes/own-data.ts";
 import { isPlacedByPins, wantsPins } from "../../../planner/volumes/pins.ts";
+import type { PlannedReplica } from "../../../planner/volumes/shared-paths.ts";
 import { PLANNED_REPLICAS_MAX } from "../../volumes/limits.ts";
-
-/** A placeholder for a task that a revision will have. */
-export interface PlannedReplica extends VolumeUser {
-  readonly service: ServiceSpec;
-}
 
 /** A volume or a path of the host in which a revision keeps data. */
 export interface DataLocation {

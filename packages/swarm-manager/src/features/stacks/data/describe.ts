@@ -3,7 +3,7 @@ import { pinNamesOf } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../../../planner/placement.ts";
 import { copiesOf, mayDiffer } from "../../../planner/volumes/copies.ts";
 import { type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
-import { namedNode, nodeNames } from "../../../rules/format.ts";
+import { namedNode } from "../../../rules/format.ts";
 import {
   type MeasureResult,
   type MeasureContext,
@@ -14,7 +14,6 @@ import {
 import type { StackData } from "../api.ts";
 import { unknownNodesText } from "./locate.ts";
 import { type DataLocation, dataLocationsOf } from "./data-locations.ts";
-import { spreadReaderWarnings } from "./readers.ts";
 import { plannedStandbys, shorterHistoryWarnings } from "./standbys.ts";
 
 /** The section of a plan on data. */
@@ -91,8 +90,6 @@ export async function describeData(
       `${unknown} Any data of ${empty.map(({ name }) => name).join(" or ")} that they have stay untouched.`,
     );
   }
-  warnings.push(...splitPathWarnings(after, places));
-  if (after.count("node") > 1) warnings.push(...spreadReaderWarnings(content.services));
   return { data, warnings };
 }
 
@@ -125,26 +122,4 @@ function problemsOf(
   return hasVanished
     ? [`Volume ${name} has vanished from node ${node}, so no task starts with it.`]
     : [];
-}
-
-/**
- * Warns about services that mount the same path on different nodes. Under Compose, they would see
- * the same files.
- */
-function splitPathWarnings(
-  view: View,
-  places: readonly (DataLocation & { readonly nodeId: string | undefined })[],
-): string[] {
-  const nodes = new Map<string, Set<string>>();
-  for (const { path, nodeId } of places) {
-    if (path !== undefined && nodeId !== undefined) {
-      nodes.set(path.path, (nodes.get(path.path) ?? new Set<string>()).add(nodeId));
-    }
-  }
-  return [...nodes]
-    .filter(([, ids]) => ids.size > 1)
-    .map(
-      ([path, ids]) =>
-        `Tasks use ${path} on ${nodeNames(view, [...ids])}. Unless that is shared storage, they see different files.`,
-    );
 }

@@ -7,6 +7,7 @@ import { copiesOf, mayDiffer, whyUnknown } from "../../../planner/volumes/copies
 import { placeText } from "../../../planner/volumes/filters.ts";
 import { ownershipOf } from "../../../planner/volumes/ownership.ts";
 import { isPlacedByPins, type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
+import type { PlannedReplica } from "../../../planner/volumes/shared-paths.ts";
 import { NAMED_NODES_MAX } from "../../../rules/limits.ts";
 import { changeText } from "../../../rules/newer-copies.ts";
 import { howToColocate } from "../../../rules/volume-advice.ts";
@@ -14,7 +15,7 @@ import { abbreviateList, namedNode, nodeNames, sizeText } from "../../../rules/f
 import type { HistoryContext } from "../../volumes/history.ts";
 import { type MeasureResult, bytesOf, isEmpty, measureData } from "../../volumes/measure.ts";
 import { requireNoUntrackedCopy } from "./untracked-copies.ts";
-import { type DataLocation, dataLocationsOf, type PlannedReplica } from "./data-locations.ts";
+import { type DataLocation, dataLocationsOf } from "./data-locations.ts";
 
 /** What the nodes said about data that has no pin yet. */
 export interface LocatedData {

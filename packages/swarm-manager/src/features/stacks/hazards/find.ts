@@ -8,6 +8,7 @@ import { exposureHazards } from "./exposure.ts";
 import { foreignDataHazards } from "./foreign-data.ts";
 import { olderImageHazards } from "./older-images.ts";
 import { replacedDataHazards } from "./replaced-data.ts";
+import { splitPathHazards } from "./split-paths.ts";
 import type { TriedDeployment } from "./tried.ts";
 
 /** Each finder returns the hazards of one kind. */
@@ -15,6 +16,7 @@ const FINDERS: readonly ((tried: TriedDeployment) => Hazard[] | Promise<Hazard[]
   foreignDataHazards,
   replacedDataHazards,
   dataElsewhereHazards,
+  splitPathHazards,
   olderImageHazards,
   endingStandbyHazards,
   emptiedValueHazards,

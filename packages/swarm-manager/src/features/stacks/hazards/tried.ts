@@ -1,3 +1,4 @@
+import type { ForkWork } from "../../../explain/fork.ts";
 import type { MeasureContext } from "../../volumes/measure.ts";
 import type { DeployRequest } from "../api.ts";
 import type { LocatedData } from "../data/locate.ts";
@@ -14,5 +15,5 @@ export interface TriedDeployment {
   readonly located: LocatedData;
   /** Only in a rollback with data. */
   readonly data: RollbackData | undefined;
-  readonly context: MeasureContext;
+  readonly context: MeasureContext & Pick<ForkWork, "pause">;
 }
