@@ -15,6 +15,7 @@ const RISK_CODES = [
   "failover-not-armed",
   "host-path",
   "unpinned-volume",
+  "foreign-volume",
   "not-backed-up",
   "no-other-node",
   "not-restarted",

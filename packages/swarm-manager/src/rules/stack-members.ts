@@ -39,6 +39,11 @@ export function hasMembers(view: View, stack: string): boolean {
   return MEMBER_KINDS.some((kind) => view.countBy(kind, "label", `${STACK_LABEL}=${stack}`) > 0);
 }
 
+/** Whether the stack has revisions, or objects with its label. */
+export function stackExists(view: View, name: string): boolean {
+  return findStack(view, name) !== undefined || hasMembers(view, name);
+}
+
 /** Finds a stack by exact name. Unlike other names, it is also a label value, so case matters. */
 export function findStack(view: View, name: string): Stack | undefined {
   const stack = view.byName("stack", name);

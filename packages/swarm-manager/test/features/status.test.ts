@@ -365,3 +365,13 @@ describe("users", () => {
     expect(problems.map(({ text }) => text)).toEqual(["The service blog_db has a problem."]);
   });
 });
+
+test("a stack that runs on the volume of another one has a risk", async () => {
+  const { swarm, read } = await start([app("db", "1", [named("rows")])]);
+  const labels = { [STACK_LABEL]: "staging" };
+  await swarm.deploy(app("staging_db", "1", [named("rows", labels)], { labels }).spec);
+  const { risks } = await read();
+  expect(risks.filter(({ code }) => code === "foreign-volume")).toMatchObject([
+    { stack: "staging", text: "These volumes have the data of the stack shop: rows." },
+  ]);
+});

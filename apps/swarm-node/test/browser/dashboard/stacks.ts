@@ -144,6 +144,31 @@ export const stackCases: Cases = (stage) => {
     await button("Close").click();
   });
 
+  test("a rollback with a hazard starts only when that is ticked", async () => {
+    const { swarm, page, open, button } = stage();
+    const { stacks } = await swarm.api();
+    for (const tls of ["false", "true"]) {
+      const route = { host: "plain.localhost", port: "3000", tls };
+      const labels = Object.entries(route).map(([key, value]) => [`waggle.route.${key}`, value]);
+      const Spec = { ...shellSpec("plain_web", 0, SLEEP), Labels: Object.fromEntries(labels) };
+      await stacks.deploy("plain", { Spec: { Name: "plain", Services: [{ Spec }] }, Force: true });
+      await expect
+        .poll(async () => (await stacks.inspect("plain")).Revision.State)
+        .toBe("deployed");
+    }
+    await open("stacks/plain", "plain");
+    await button("Roll back").click();
+    const dialog = page.getByRole("dialog");
+    await dialog.getByText("plain.localhost loses TLS").waitFor();
+    await dialog.getByRole("button", { name: "Roll back" }).click();
+    expect((await stacks.inspect("plain")).Revision.Number).toBe(2);
+    await dialog.getByLabel("Accept tls-lost").check();
+    await dialog.getByRole("button", { name: "Roll back" }).click();
+    await page.getByRole("listitem", { name: "Revision 3" }).getByText("deployed").waitFor();
+    await button("Close").click();
+    await stacks.remove("plain");
+  });
+
   test("recent changes include those from before the page was opened", async () => {
     const { page, open, see } = stage();
     await open("", "Stacks");

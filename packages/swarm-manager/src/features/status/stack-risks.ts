@@ -9,9 +9,11 @@ import {
 } from "@waggle/swarm-state/internal";
 import { explainClusters } from "../../explain/clusters.ts";
 import { clusterOfService } from "../../planner/clusters/lookup.ts";
+import { foreignOwnerOf } from "../../planner/volumes/ownership.ts";
 import { isRiskAccepted, type RiskCode } from "../../rules/accepted-risks.ts";
 import { abbreviateList, namedNode } from "../../rules/format.ts";
 import { offsiteOf, offsiteProblem } from "../../rules/offsite.ts";
+import { stackExists } from "../../rules/stack-members.ts";
 import { copyStatusOf } from "../../rules/standby.ts";
 import { isNodeLost } from "../../rules/volume-advice.ts";
 import { backupTimeOf, type LocalData } from "./data.ts";
@@ -82,7 +84,11 @@ export async function findStackRisks(
   const { view, pause } = context;
   const instances: Instance[] = [];
   for (const each of data) {
-    instances.push(...exposureRisks(context, each), ...backupRisks(context, each));
+    instances.push(
+      ...exposureRisks(context, each),
+      ...backupRisks(context, each),
+      ...sharingRisks(view, each),
+    );
     await pause();
   }
   // With one machine, the risk `quorum` says all that there is to say about placement.
@@ -150,6 +156,24 @@ function backupRisks({ view, nowMs }: StatusContext, data: LocalData): Instance[
       : "Run `swarm-node offsite run`, or wait for the next backup.";
   const title = "These volumes are in no backup yet";
   return [{ code: "not-backed-up", name, stack, services, title, advice }];
+}
+
+/** The stacks that call the volume their own, although another stack has created it. */
+function sharingRisks(view: View, { name, services }: LocalData): Instance[] {
+  return services.flatMap((service) => {
+    const mount = service.spec.task.container.mounts?.find(({ source }) => source === name);
+    const owner = mount && foreignOwnerOf(view, mount);
+    if (owner === undefined || !stackExists(view, owner)) return [];
+    return {
+      code: "foreign-volume",
+      name,
+      stack: stackNameOf(service.spec),
+      services: [service],
+      title: `These volumes have the data of the stack ${owner}`,
+      advice:
+        "Remove the volume's `name`, or share it with `external: true`. Then run `swarm-node deploy`.",
+    };
+  });
 }
 
 function outageRisks(view: View, outage: Outage, hasData: boolean): Instance[] {

@@ -1,4 +1,4 @@
-import type { Volume } from "@waggle/swarm-state";
+import { type Mount, type View, type Volume, volumeNamed } from "@waggle/swarm-state";
 import {
   externalSourcesOf,
   hostPathsOf,
@@ -26,4 +26,16 @@ export function ownershipOf(task: VolumeUser, name: string): Pick<Volume, "owner
   });
   const owner = mount?.volume?.labels?.[STACK_LABEL] ?? (stack === undefined ? "" : undefined);
   return owner === undefined ? {} : { owner };
+}
+
+/** The stack that calls the mounted volume its own. None does if the volume is `external`. */
+export function claimantOf({ type, source, volume }: Mount): string | undefined {
+  return type === "volume" && source !== "" ? volume?.labels?.[STACK_LABEL] : undefined;
+}
+
+/** The stack that owns a volume which the mount claims for another one. It may have been removed. */
+export function foreignOwnerOf(view: View, mount: Mount): string | undefined {
+  const claimant = claimantOf(mount);
+  const { owner = "" } = (claimant !== undefined && volumeNamed(view, mount.source)) || {};
+  return owner === "" || owner === claimant ? undefined : owner;
 }

@@ -1,8 +1,9 @@
 // Keeps a second deployment of a project, such as staging, away from the data of the first.
-import { type Mount, type ServiceSpec, type View, volumeNamed } from "@waggle/swarm-state";
+import type { Mount, ServiceSpec, View } from "@waggle/swarm-state";
 import { dataPathOf, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { precondition } from "../../../errors.ts";
-import { deployedServices, findStack, hasMembers } from "../../../rules/stack-members.ts";
+import { claimantOf, foreignOwnerOf } from "../../../planner/volumes/ownership.ts";
+import { deployedServices, stackExists } from "../../../rules/stack-members.ts";
 import type { Hazard } from "../api.ts";
 import type { TriedDeployment } from "./tried.ts";
 
@@ -18,16 +19,15 @@ export function foreignDataHazards({ request, proposal, views }: TriedDeployment
   const messages = proposal.content.services.flatMap(({ spec }) =>
     mountsOf(spec).flatMap((mount) => {
       const place = sharedPlaceOf(mount);
-      const owner = isClaimed(mount) ? volumeNamed(view, mount.source)?.owner : undefined;
-      const isForeign = owner !== undefined && owner !== "" && owner !== stack;
-      if (isForeign && request.spec !== undefined && exists(view, owner)) {
+      const owner = foreignOwnerOf(view, mount);
+      if (owner !== undefined && request.spec !== undefined && stackExists(view, owner)) {
         throw precondition(
           `service ${spec.name}: the volume ${mount.source} belongs to the stack ${owner}. Nothing changed.` +
             " For data of its own, remove the volume's `name`. To share it, write `external: true`.",
         );
       }
       if (place === undefined || inUse.has(place)) return [];
-      const other = isForeign ? owner : twinOf(view, { stack, spec, mount });
+      const other = owner ?? twinOf(view, { stack, spec, mount });
       if (other === undefined) return [];
       return `${stack} would use the data of the stack ${other} in ${place}. For data of its own, ${place === `volume ${mount.source}` ? "remove the volume's `name`" : "put ${COMPOSE_PROJECT_NAME} into that path"}.`;
     }),
@@ -53,7 +53,7 @@ function twinOf(
 
 /** Names the files behind a mount, unless its stack has declared them as `external`. */
 function sharedPlaceOf(mount: Mount): string | undefined {
-  if (mount.type === "volume" && !isClaimed(mount)) return undefined;
+  if (mount.type === "volume" && claimantOf(mount) === undefined) return undefined;
   const { device = "", o = "" } = mount.volume?.driver?.options ?? {};
   const path = dataPathOf(mount);
   if (path !== undefined) return `the path ${path}`;
@@ -61,15 +61,6 @@ function sharedPlaceOf(mount: Mount): string | undefined {
   // Other options may hold a password.
   const [server = ""] = /(?<=\baddr=)[^,]+/.exec(o) ?? [];
   return device.includes("/") ? `the share ${server}${device}` : `volume ${mount.source}`;
-}
-
-/** Whether the mount calls its volume one of the stack. */
-function isClaimed({ type, source, volume }: Mount): boolean {
-  return type === "volume" && source !== "" && volume?.labels?.[STACK_LABEL] !== undefined;
-}
-
-function exists(view: View, stack: string): boolean {
-  return findStack(view, stack) !== undefined || hasMembers(view, stack);
 }
 
 function mountsOf({ task }: ServiceSpec): readonly Mount[] {
