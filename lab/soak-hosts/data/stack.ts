@@ -78,7 +78,10 @@ export class Stack {
     const folder = laptop.pathOf(`project-${number}`);
     const avoids = machines.filter((each) => !this.machines.includes(each)).map(({ name }) => name);
     await writeProject(folder, { number, flaw, avoids, stopsSlowly: this.#stopsSlowly });
-    const { code, stderr } = await laptop.try(["deploy", "--yes", NO_PROGRESS], folder);
+    const { code, stderr } = await laptop.try(
+      ["deploy", "--yes", NO_PROGRESS, "--accept=job-may-run"],
+      folder,
+    );
     const endedAtMs = performance.now();
     const outcome =
       code === 0 ? "deployed" : stderr.includes("The stack is back at") ? "rolled back" : "open";

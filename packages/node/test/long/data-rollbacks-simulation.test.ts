@@ -152,12 +152,15 @@ test("the plan of a rollback with data names the tasks that it cannot stop", asy
   });
   await shop.untilDeployed();
   const warning = new RegExp(`Node ${lost.name} is down.* cannot stop .*shop_billing`);
-  expect((await plan(shop, { withData: true })).warnings.join("\n")).not.toMatch(warning);
+  expect(JSON.stringify((await plan(shop, { withData: true })).hazards)).not.toMatch(warning);
 
   shop.run.kill(lost.number);
   await shop.run.timeUntil(() => shop.view?.get("node", lost.nodeId!)?.status.state === "down");
   await shop.run.advance(60_000);
-  expect((await plan(shop, { withData: true })).warnings.join("\n")).toMatch(warning);
+  expect((await plan(shop, { withData: true })).hazards).toContainEqual({
+    code: "unreachable-writer",
+    message: expect.stringMatching(warning) as string,
+  });
 });
 
 test("a rollback whose point is damaged, or whose restore is cancelled, stops no service", async () => {

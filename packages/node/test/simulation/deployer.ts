@@ -89,7 +89,10 @@ export class Deployer {
     const { state, point } = stack?.deployment ?? {};
     const withoutPoint = state === "failed" && point !== undefined && point.isTaken !== true;
     const wish = { ...this.#wish, flaw: undefined };
-    return (await this.#deploy(manager, wish, { withoutPoint })).state === "deployed";
+    return (
+      (await this.#deploy(manager, wish, { withoutPoint, accept: ["job-may-run"] })).state ===
+      "deployed"
+    );
   }
 
   async runBackup(control: ControlApi): Promise<void> {
@@ -163,7 +166,7 @@ export class Deployer {
   async #deploy(
     { artifacts, control }: RunningManager,
     wish: Wish,
-    options: Pick<DeployRequest, "force" | "withoutPoint"> = {},
+    options: Pick<DeployRequest, "force" | "withoutPoint" | "accept"> = {},
   ) {
     this.#wish = wish;
     if (wish.hasStoredImage && !(await artifacts.has(IMAGE.digest))) {
@@ -199,7 +202,8 @@ export class Deployer {
     const withData = this.wantsPoints && this.#random.chance(0.7);
     if (withData) this.#ledger.expectRestore("stack");
     const force = withData && this.#random.chance(0.3);
-    const { data } = await this.#submit(control, { name, withData, force });
+    const accept = ["unreachable-writer"];
+    const { data } = await this.#submit(control, { name, withData, force, accept });
     if (data !== undefined) this.#count("roll back with data");
   }
 

@@ -8,11 +8,12 @@ interface Attempt {
   readonly number: number;
   /** The managers could not know what the task does, or a user told them not to care. */
   isExcused: boolean;
+  hasStarted?: true;
 }
 
 /**
- * Checks that deployments take turns, and that a migration neither starts after its rollback nor is
- * stopped half way.
+ * Checks that deployments take turns, and that a migration neither starts after its rollback, nor is
+ * stopped half way, nor starts again without a command.
  */
 export class MigrationChecker {
   readonly #fail: (text: string) => void;
@@ -51,7 +52,14 @@ export class MigrationChecker {
 
   onProgram({ type, task }: ProgramEvent): void {
     const attempt = this.#attempts.get(task.id);
-    if (type !== "start" || attempt === undefined || attempt.isExcused) return;
+    if (type !== "start" || attempt === undefined) return;
+    const earlier = [...this.#attempts.values()].find(
+      ({ number, hasStarted, task: other }) =>
+        hasStarted && number === attempt.number && other.serviceId === task.serviceId,
+    );
+    if (earlier) this.#fail(`task ${task.id} repeats the migration ${earlier.task.id}`);
+    attempt.hasStarted = true;
+    if (attempt.isExcused) return;
     const { number = 0, rollbackTo, state } = this.#latest ?? {};
     if (number > attempt.number && rollbackTo !== undefined && state === "deployed") {
       this.#fail(`task ${task.id} of a migration starts after rollback ${number}`);

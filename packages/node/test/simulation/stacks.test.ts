@@ -91,6 +91,45 @@ test("a deployment completes although the leader dies after each of its steps", 
   await run.converge();
 });
 
+test.for(["is cut off", "crashes", "loses power"] as const)(
+  "a migration starts once if its node %s, at any moment",
+  async (fault) => {
+    let starts = 0;
+    const run = await startScenario(1, 2, undefined, {
+      onProgram: (_host, { type }) => void (starts += Number(type === "start")),
+    });
+    const Placement = { Constraints: ["node.role==worker"] };
+    for (const [at, state] of (["ready", "running"] as const).entries()) {
+      const Env = [`VERSION=${at}`, "SIMULATED_RUN_MS=20000", "SIMULATED_EXIT_CODE=0"];
+      const TaskTemplate = {
+        ContainerSpec: { Image: "nginx", Env },
+        RestartPolicy: { Condition: "none" },
+        Placement,
+      } as const;
+      const Spec = { Name: "shop_migrate", Mode: { ReplicatedJob: {} }, TaskTemplate };
+      starts = 0;
+      await run.call(1, ({ stacks }) =>
+        stacks.deploy("shop", { Spec: { Name: "shop", Services: [{ Spec }] } }),
+      );
+      const find = () =>
+        run.tasks().find((it) => it.desiredState === "running" && it.status.state === state);
+      await run.timeUntil(() => find() !== undefined, 1);
+      const host = run.swarm.hosts.find(({ nodeId }) => nodeId === find()?.nodeId)!;
+      // The order to start is on its way, and the node's report is not yet.
+      if (state === "ready") await run.timeUntil(() => starts > 0, 1);
+      if (fault === "is cut off") run.cutOff(host.number);
+      else host.crash(fault === "crashes" ? "process" : "power");
+      await run.advance(45_000);
+      expect([starts, stackOf(run)?.deployment.state]).toEqual([1, "deploying"]);
+      run.swarm.network.heal();
+      if (!host.isStarted) await run.start(host.number);
+      await untilDone(run);
+      const outcome = fault === "loses power" ? "failed" : "deployed";
+      expect([starts, stackOf(run)?.deployment.state]).toEqual([1, outcome]);
+    }
+  },
+);
+
 test("all hosts know the tasks of a Compose project before these are healthy", async () => {
   const run = await startScenario(1, 1);
   const Spec = {

@@ -48,7 +48,7 @@ export class StatusTracker {
 
   /** Moves to a later state. */
   async advance({ state, error = "", reason, controller }: Transition): Promise<void> {
-    const { state: before, appliedAtMs, localRestarts, volumes } = this.#status;
+    const { state: before, appliedAtMs, localRestarts, volumes, listens } = this.#status;
     const isForward = taskStateRank(state) > taskStateRank(before);
     assert(isForward, `a task only moves forward, not from ${before} to ${state}`);
     const ports = controller?.ports?.() ?? this.#status.ports;
@@ -63,6 +63,7 @@ export class StatusTracker {
       ...(ports && { ports }),
       ...(localRestarts && { localRestarts }),
       ...(volumes && { volumes }),
+      ...(listens && { listens }),
       ...(reason && { reason }),
     };
     // Steps before `starting` are simply repeated after a restart.

@@ -3,23 +3,32 @@
 import type { Task, View } from "@waggle/swarm-state";
 import { STACK_LABEL, wasInterrupted } from "@waggle/swarm-state/internal";
 import { hadToLeaveNode } from "../planner/restart-policy.ts";
+import { lacksResult, needsCommand } from "../planner/single-runs.ts";
 import { LOST_TASK_WAIT_MS } from "../rules/limits.ts";
 import { deploymentsOf, findStack } from "../rules/stack-members.ts";
 import { durationText } from "../rules/format.ts";
 import { info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 
-/** Explains that a deployment will rerun the job. A manual run would be a duplicate. */
+/** Explains that a deployment reruns the task, or waits for it. A manual run would be a duplicate. */
 export function repeatedByDeployment(view: View, task: Task): Finding | undefined {
   const { service } = task;
   const stack = findStack(view, service.labels[STACK_LABEL] ?? "");
   if (stack?.deployment.state !== "deploying") return undefined;
   const { state } = stack.progress.find(({ name }) => name === service.name) ?? {};
   const subject = `Revision ${stack.deployment.number} of stack ${stack.name}`;
+  const owner = view.get("service", task.serviceId);
+  const isSingle = owner !== undefined && needsCommand(owner, task);
+  if (isSingle && hadToLeaveNode(task) && lacksResult(task)) {
+    const text = `${subject} starts no other task, because this one may still be running.`;
+    const advice = ["Bring its node back. If that is impossible, `deploy` says how to go on."];
+    return problem("deploying", text, { advice });
+  }
   if (state === "waiting" && stack.deployment.rollbackTo === undefined) {
     return info("deploying", `${subject} starts another task in its turn.`);
   }
-  if (state !== "updating" || !(hadToLeaveNode(task) || wasInterrupted(task))) return undefined;
+  if (isSingle || state !== "updating" || !(hadToLeaveNode(task) || wasInterrupted(task)))
+    return undefined;
   const when = wasInterrupted(task) ? " after" : ", unless this one reports its result within";
   const text = `${subject} starts another task${when} ${durationText(LOST_TASK_WAIT_MS)}.`;
   return problem("deploying", text, { details: ["so its work may be done twice"] });

@@ -1,8 +1,8 @@
 import type { AutomaticFailover, Service, Task, View, Volume } from "@waggle/swarm-state";
 import { operationOf } from "@waggle/swarm-state/internal";
+import { casualtyOf } from "../planner/failover/casualties.ts";
 import { protectedVolumesOf } from "../planner/failover/protected-volumes.ts";
 import { failoverStatusOf } from "../planner/failover/status.ts";
-import { hasCompleted } from "../planner/restart-policy.ts";
 import { exactTimeText } from "../rules/exact-time.ts";
 import { isFailingOver, recentFailoverOf } from "../rules/failover.ts";
 import { durationText, namedNode, nodeArgument } from "../rules/format.ts";
@@ -32,12 +32,11 @@ export function explainStackFailovers(context: ExplainContext, service: Service)
 /** Explains that a task which has given up during an outage needs no command. */
 export function restartsAfterOutage(view: View, task: Task): Finding | undefined {
   const service = view.get("service", task.serviceId);
-  if (service === undefined || task.jobIteration !== undefined || hasCompleted(task)) {
-    return undefined;
-  }
-  const away = protectedVolumesOf(view, service).find(({ standby }) => {
-    const { sinceMs = Infinity, endedAtMs } = standby?.outage ?? {};
-    return endedAtMs === undefined && sinceMs <= task.status.appliedAtMs;
+  if (service === undefined) return undefined;
+  const away = protectedVolumesOf(view, service).find((volume) => {
+    const { sinceMs = Infinity, endedAtMs } = volume.standby?.outage ?? {};
+    const isDuring = endedAtMs === undefined && sinceMs <= task.status.appliedAtMs;
+    return isDuring && casualtyOf(view, { service, task }, volume) !== undefined;
   });
   return away && info("not-restarted", `It starts again when volume ${away.name} is back in use.`);
 }

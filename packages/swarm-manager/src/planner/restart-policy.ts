@@ -8,6 +8,7 @@ import {
 } from "@waggle/swarm-state/internal";
 import { failsOnLoss, isScheduled } from "../rules/schedules/labels.ts";
 import { wasAssigned } from "./task-predicates.ts";
+import { mayHaveStarted, runsOnce } from "./single-runs.ts";
 
 /** States that a task reaches on its own, not because it was stopped or its node was lost. */
 const ownEnds: ReadonlySet<TaskState> = new Set<TaskState>(["complete", "failed", "rejected"]);
@@ -58,8 +59,8 @@ export function hasDoneSetUp(task: Task): boolean {
  *
  * A task that was stopped, or whose node was lost, is replaced under every policy, with one
  * exception: with condition `none` a task runs at most once, so it is replaced only if it never
- * reached state `starting`. A schedule has its own rule for this. It is stricter, because a node
- * that is cut off may have started its task. A one-off command has one task.
+ * reached state `starting`. Schedules and stacks have their own rules for this. They are stricter,
+ * because a node that is cut off may have started its task. A one-off command has one task.
  */
 export function isFinished(task: Task, siblings: readonly Task[]): boolean {
   if (isOneOff(task.service)) return true;
@@ -67,6 +68,7 @@ export function isFinished(task: Task, siblings: readonly Task[]): boolean {
   if (!endedByItself(task) && task.jobIteration !== undefined && isScheduled(task.service)) {
     return failsOnLoss(task.service.labels, policy) && wasAssigned(task);
   }
+  if (!endedByItself(task) && runsOnce(task)) return mayHaveStarted(task);
   if (!endedByItself(task)) {
     return (
       policy.condition === "none" && taskStateRank(task.status.state) >= taskStateRank("starting")

@@ -3,6 +3,7 @@ import { wasShutDown } from "./causes.ts";
 import type { ServiceContext } from "./plan-builder.ts";
 import { isInCurrentRun, type Replica, replicaGroup } from "./replicas.ts";
 import { isTaskDirty } from "./dirty-tasks.ts";
+import { runsOnce } from "./single-runs.ts";
 import { isLive, mustLeaveNode, wasAssigned } from "./task-predicates.ts";
 
 /**
@@ -24,7 +25,7 @@ const KEEP_RETURNED_LABEL = "waggle.keep-returned-tasks";
 export function mayStayOnReturn(view: View, task: Task): boolean {
   const node = view.get("node", task.nodeId);
   return (
-    task.status.state === "running" &&
+    (task.status.state === "running" || (task.status.state === "starting" && runsOnce(task))) &&
     view.get("service", task.serviceId)?.spec.labels[KEEP_RETURNED_LABEL] !== "false" &&
     // An agent that shuts down stops its tasks.
     (node === undefined || !wasShutDown(node.status))

@@ -1,5 +1,5 @@
 import { hasEnded } from "@waggle/swarm-state";
-import { STACK_LABEL, taskStateRank } from "@waggle/swarm-state/internal";
+import { followsCompose, isOneOff, STACK_LABEL, taskStateRank } from "@waggle/swarm-state/internal";
 import type {
   Node,
   PortConfig,
@@ -100,11 +100,14 @@ export function hostPortsForTask(service: Service): readonly PortConfig[] | unde
 
 /**
  * Whether a node first prepares each task of the service, and starts it only when the leader then
- * sets its desired state to `running`. This holds for the jobs that deployments run. So the state
- * alone says whether such a job may have begun, even if its node is cut off.
+ * sets its desired state to `running`. This holds for the jobs that deployments run, and for
+ * Compose services without restarts. So the state alone says whether such a task may have begun,
+ * even if its node is cut off.
  */
 export function startsInTwoSteps(view: View, { jobStatus, schedule, spec }: Service): boolean {
-  if (jobStatus === undefined || schedule !== undefined) return false;
+  const isScript =
+    spec.task.restart.condition === "none" && followsCompose(spec) && !isOneOff(spec);
+  if ((jobStatus === undefined && !isScript) || schedule !== undefined) return false;
   const stack = spec.labels[STACK_LABEL];
   return stack !== undefined && view.byName("stack", stack) !== undefined;
 }

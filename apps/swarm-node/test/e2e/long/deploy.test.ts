@@ -88,17 +88,15 @@ describe("examples/shop, from a laptop to three hosts", { tags: ["engines", ...p
   test("new code and a new secret are deployed although the leader is killed", async () => {
     await edit("api.ts", "    packed,\n", "    packed,\n    isNew: true,\n");
     await edit(".env", "=example", "=another-password");
-    const [leader, withData] = [await findLeader(), await findDatabase()];
-    const restart = () => run(`machine add deploy@${leader.name}`);
+    const leader = await findLeader();
     const deploying = startDeploy();
     await expect.poll(() => deploying.errors()).toContain("shop_migrate: ");
     await killNode(leader);
-    // The database cannot continue without its node.
-    if (leader === withData) await restart();
+    // The deployment waits for the node, if that has the database or the migration.
+    await run(`machine add deploy@${leader.name}`);
     const { code, stdout, stderr } = await deploying.result;
     expect(code, stdout + stderr).toBe(0);
     expect(stdout + stderr).not.toContain("another-password");
-    await restart();
     await expect.poll(() => ask(leader, "/")).toMatchObject({ isNew: true, orders: 1 });
     expect(await json("stack history")).toMatchObject([{ Number: 1 }, { State: "deployed" }]);
     expect(stdout).not.toContain("update service shop_web");

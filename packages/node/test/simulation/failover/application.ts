@@ -27,7 +27,7 @@ export class Application {
   readonly started: Program[] = [];
   /** The number of rows that any database has confirmed. */
   confirmed = 0;
-  /** The first time that a volume had two writers. */
+  /** The first time that a volume had two writers, or a migration was repeated. */
   violation: string | undefined;
   /** The programs that have lost a database which answered others. No manager can know that. */
   readonly cutOff = new Set<Role | undefined>();
@@ -73,6 +73,11 @@ export class Application {
     const program = { role, version: Number(version?.slice(8)), host, task, answeredAtMs: nowMs };
     const rival = role === "db" || role === "files" ? this.answering(role)[0] : undefined;
     if (rival !== undefined) this.#noteRivals(rival, program);
+    const isSameRun = ({ task: other }: Program): boolean =>
+      other.serviceId === task.serviceId && other.jobIteration === task.jobIteration;
+    if (role === undefined && this.started.some(isSameRun)) {
+      this.violation ??= `the migration of version ${program.version} starts again without a command`;
+    }
     this.running.set(task.id, program);
     this.started.push(program);
   }

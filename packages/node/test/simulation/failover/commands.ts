@@ -23,7 +23,8 @@ const rollBack =
     const good = (await site.control.listDeployments(SHOP)).filter(
       ({ number, state }) => number > 1 && state === "deployed",
     );
-    return deploy(site, { withData, rollbackTo: random.pick(good).number });
+    const accept = ["unreachable-writer"];
+    return deploy(site, { withData, rollbackTo: random.pick(good).number, accept });
   };
 
 export const COMMANDS = {

@@ -86,7 +86,7 @@ async function changeData(session: Session, command: string, rollbackTo: number 
   const ended = await submit(
     session,
     command,
-    { rollbackTo, withData: true, force },
+    { rollbackTo, withData: true, force, accept: ["unreachable-writer"] },
     target.revision,
   );
   if (typeof ended === "string") {

@@ -21,6 +21,7 @@ import { beginDeployment, jobRunsOf, type DeploymentIntent } from "./deployments
 import { awaitedJobs, cancelJobs, givenUpAtMs } from "./earlier-jobs.ts";
 import { hasFallbackImage, keepImages, type PartialRollback, switchImages } from "./kept-images.ts";
 import { FAILED_TASK_KEPT_MS, STEP_CHARACTERS_MAX, STEPS_PER_TRANSACTION_MAX } from "./limits.ts";
+import { unreachableText } from "./lost-runs.ts";
 import { nextSteps, type NextSteps, type DeploymentStep } from "./next-steps.ts";
 import { writeNetworkFor } from "./address-capacity.ts";
 import { usesIngress } from "../../rules/endpoints/allocate.ts";
@@ -273,7 +274,7 @@ function writePartialRollback(
  * job.
  */
 function holdForJobs(rollout: Rollout, times: DeploymentTimes, next: NextSteps): NextSteps {
-  const jobs = awaitedJobs(rollout);
+  const jobs = awaitedJobs(rollout, times.nowMs);
   const [job] = jobs;
   const hasFailed = next.steps.some((step) => step.type === "end" && step.failure !== undefined);
   if (job === undefined || hasFailed) return next;
@@ -284,13 +285,15 @@ function holdForJobs(rollout: Rollout, times: DeploymentTimes, next: NextSteps):
   if (times.nowMs < lateAtMs) {
     const steps = next.steps.filter(({ type }) => !["write", "remove", "end"].includes(type));
     const lostAtMs = jobs.flatMap((each) => (each.schedule ? [] : givenUpAtMs(rollout, each)));
-    return { steps, wakeAtMs: Math.min(lateAtMs, next.wakeAtMs, ...lostAtMs) };
+    const dueAtMs = lostAtMs.filter((atMs) => atMs > times.nowMs);
+    return { steps, wakeAtMs: Math.min(lateAtMs, next.wakeAtMs, ...dueAtMs) };
   }
   const steps = next.steps.filter((step) => step.type !== "end" && !stopsOneOf(jobs, step));
   if (rollout.isRollback && (steps.length > 0 || next.steps.length === 0)) {
     return { ...next, steps };
   }
-  const message = `it is still running after ${durationText(times.timeoutMs)}, and was not stopped. Try again when it has ended, or stop it with --force`;
+  const running = `is still running after ${durationText(times.timeoutMs)}, and was not stopped. Try again when it has ended, or stop it with --force`;
+  const message = `it ${unreachableText(rollout.view, job) ?? running}`;
   const failure = { service: job.spec.name, message };
   const isUntouched = [...rollout.progress.values()].every(({ state }) => state === "waiting");
   return { ...next, steps: [{ type: "end", failure, ...(isUntouched && { isFinal: true }) }] };

@@ -43,7 +43,7 @@ export function nextRecoveryPointStep(
   if (point === undefined) {
     // Wait for running jobs: a recovery point taken in the middle of their migration would be of
     // little use.
-    const mayStart = isUntouched(stack) && awaitedJobs(rollout).length === 0;
+    const mayStart = isUntouched(stack) && awaitedJobs(rollout, times.nowMs).length === 0;
     const needed = mayStart ? neededPoint(rollout, runsOf(stack).at(-1), times.nowMs) : undefined;
     return needed && { type: "record", change: { point: needed } };
   }

@@ -16,6 +16,7 @@ import { writeFile } from "./files.ts";
 import { findHazards } from "./hazards/find.ts";
 import { requireAccepted } from "./hazards/accept.ts";
 import { joinDeployment } from "./join-deployment.ts";
+import { givenUpRuns, giveUpJobs } from "./lost-runs.ts";
 import { type Proposal, buildProposal, runningContent } from "./proposal.ts";
 import { simulateDeployment } from "./dry-run.ts";
 import { Rollout } from "./rollout.ts";
@@ -45,8 +46,10 @@ export async function deployStack(
     const proposal = await buildProposal(work, request);
     const isSame = latest !== undefined && deepEqual(contentOf(view, latest), proposal.content);
     const addsForce = request.force === true && latest?.isForced !== true;
+    const givesUp = givenUpRuns(view, request).length > 0;
     const addsData = request.withData === true && latest?.data === undefined;
-    if (isSame && latest.state === "deploying" && !addsForce && !addsData) return { latest };
+    if (isSame && latest.state === "deploying" && !addsForce && !addsData && !givesUp)
+      return { latest };
     const awaited = awaitedDeployment(view, request, proposal.content);
     if (awaited !== undefined) {
       requireVersion(name, awaited.number, request.version);
@@ -131,6 +134,7 @@ function writeDeployment(
       revisionId: create(running),
     });
   }
+  giveUpJobs(tx, request);
   pinAhead(tx, content, pins);
   const revisionId = restores?.revisionId ?? create(content);
   const { source } = restores ?? request;

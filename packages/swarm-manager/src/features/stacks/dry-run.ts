@@ -24,6 +24,7 @@ import { givenName, writeFile } from "./files.ts";
 import { initialProgress } from "./initial-progress.ts";
 import { Handover, surplusServices } from "./handover.ts";
 import { networksUsedBy, requireFreeAddresses } from "./address-capacity.ts";
+import { isSkippedByRollback } from "./lost-runs.ts";
 import { outageOf } from "./outage.ts";
 import { withErrorContext, asStackService, type Proposal } from "./proposal.ts";
 import { removableNetworks } from "./remove.ts";
@@ -74,7 +75,7 @@ export async function simulateDeployment(
   const handover = new Handover(rollout);
   for (const wanted of content.services) {
     await pause();
-    if (rollout.isRollback && runsImmediately(wanted.spec)) continue;
+    if (isSkippedByRollback(rollout, wanted)) continue;
     const old = before.get(wanted.spec.name);
     const made = withErrorContext(`service ${wanted.spec.name}`, () => {
       for (const service of handover.servicesToRemove(wanted.spec)) {

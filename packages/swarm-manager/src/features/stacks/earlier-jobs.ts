@@ -9,18 +9,24 @@ import { isScheduled } from "../../rules/schedules/labels.ts";
 import { deployedServices } from "../../rules/stack-members.ts";
 import { givesUpVolume } from "./handover.ts";
 import { JOB_TASKS_CANCELLED_MAX } from "./limits.ts";
+import { lostRunOf } from "./lost-runs.ts";
 import type { Rollout } from "./rollout.ts";
 import { getsNewTasks } from "./write-service.ts";
 
 /**
  * The jobs that must end before the deployment changes a service. A migration may need any of them.
+ * Force cannot stop a lost run, and a rollback waits for one only for a while.
  */
-export function awaitedJobs(rollout: Rollout): Service[] {
-  if (rollout.isForced) return [];
-  return earlierJobs(rollout).filter(
-    (job) =>
-      (job.schedule === undefined || endsItsRun(rollout, job)) && isJobInProgress(rollout, job),
-  );
+export function awaitedJobs(rollout: Rollout, nowMs: number): Service[] {
+  const { view, isForced, isRollback } = rollout;
+  return earlierJobs(rollout).filter((job) => {
+    if (lostRunOf(view, job) !== undefined) {
+      return !isRollback || (!isForced && nowMs < givenUpAtMs(rollout, job));
+    }
+    if (isForced) return false;
+    const isAffected = job.schedule === undefined || endsItsRun(rollout, job);
+    return isAffected && isJobInProgress(rollout, job);
+  });
 }
 
 /**
@@ -47,8 +53,8 @@ export function cancelJobs(tx: Transaction, rollout: Rollout): boolean {
 export function jobWarnings(rollout: Rollout, nowMs: number): string[] {
   const cancelled = earlierJobs(rollout).filter((job) => mustBeCancelled(rollout, job, nowMs));
   return [
-    ...awaitedJobs(rollout)
-      .filter((job) => !cancelled.includes(job))
+    ...awaitedJobs(rollout, nowMs)
+      .filter((job) => !cancelled.includes(job) && lostRunOf(rollout.view, job) === undefined)
       .map(({ spec }) => `The job ${spec.name} is running. No service changes until it has ended.`),
     ...cancelled.map((job) =>
       isJobInProgress(rollout, job)
@@ -64,7 +70,7 @@ export function jobWarnings(rollout: Rollout, nowMs: number): string[] {
  * @throws ControlError
  */
 export function requireNoAwaitedJob(rollout: Rollout, nowMs: number): void {
-  const job = awaitedJobs(rollout).find((each) => !mustBeCancelled(rollout, each, nowMs));
+  const job = awaitedJobs(rollout, nowMs).find((each) => !mustBeCancelled(rollout, each, nowMs));
   if (job !== undefined) {
     throw precondition(
       `the job ${job.spec.name} is running, and a rollback with data would stop it half way. Nothing changed. Try again when it has ended, or stop it with --force.`,
@@ -106,7 +112,8 @@ function isJobInProgress(rollout: Rollout, job: Service): boolean {
  */
 export function givenUpAtMs({ view }: Rollout, job: Service): number {
   const tasks = [...view.tasksOfService(job.id)];
-  const lost = tasks.filter(isLost);
+  const run = lostRunOf(view, job);
+  const lost = tasks.filter((task) => isLost(task) || task.id === run?.id);
   if (lost.length === 0 || tasks.some(mayBeRunning)) return Infinity;
   return lost.reduce((time, task) => Math.max(time, task.updatedAtMs), 0) + LOST_TASK_WAIT_MS;
 }
@@ -123,7 +130,13 @@ function isLost(task: Task): boolean {
 function mustBeCancelled(rollout: Rollout, job: Service, nowMs: number): boolean {
   const summary = rollout.taskSummary(job.spec.name);
   if (job.schedule !== undefined || summary === undefined) return false;
-  if (!rollout.isForced && isJobInProgress(rollout, job)) return givenUpAtMs(rollout, job) <= nowMs;
+  // Removing the job would hide its lost run from the next deployment.
+  const hasLostRun = lostRunOf(rollout.view, job) !== undefined;
+  if (hasLostRun && !rollout.isRollback) return false;
+  if (!rollout.isForced && isJobInProgress(rollout, job)) {
+    if (givenUpAtMs(rollout, job) > nowMs) return false;
+    if (!hasLostRun) return true;
+  }
   const { wanted, completed, running, starting, waiting, lost, lastAttempt } = summary;
   const hasTasks = running.length + starting.length + waiting.length > 0;
   const isOpen = hasTasks || (completed + lost.length < wanted && lastAttempt === undefined);

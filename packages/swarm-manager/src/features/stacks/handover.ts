@@ -3,6 +3,7 @@ import { isOneOff, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { isJob } from "../../control/methods/service.ts";
 import { mayStillRun } from "../../planner/task-predicates.ts";
 import { deployedServices } from "../../rules/stack-members.ts";
+import { lostRunOf } from "./lost-runs.ts";
 import type { Rollout } from "./rollout.ts";
 
 /** What the tasks of earlier revisions still hold. */
@@ -88,10 +89,15 @@ export class Handover {
   }
 }
 
-/** The services of the stack that the revision does not have. */
+/**
+ * The services of the stack that the revision does not have. A rollback keeps one with a lost run,
+ * so that the next deployment knows of it.
+ */
 export function surplusServices(rollout: Rollout): Service[] {
-  const { view, name } = rollout;
-  return deployedServices(view, name).filter((service) => isSurplus(rollout, service));
+  const { view, name, isRollback } = rollout;
+  return deployedServices(view, name).filter(
+    (service) => isSurplus(rollout, service) && !(isRollback && lostRunOf(view, service)),
+  );
 }
 
 /** Whether the revision drops the service. A rollback writes no job, so none replaces a service. */

@@ -6,12 +6,12 @@ import type {
   StackService,
   Task,
 } from "@waggle/swarm-state";
-import { runsImmediately } from "../../control/methods/service.ts";
 import type { ClusterMember } from "../../planner/clusters/members.ts";
 import { durationText } from "../../rules/format.ts";
 import { awaitedMember, toleratesLostReplicas } from "./cluster-rollout.ts";
 import { Handover, surplusServices } from "./handover.ts";
 import { failureGracePeriodOf } from "./failure-grace-period.ts";
+import { isSkippedByRollback } from "./lost-runs.ts";
 import { outageUntilMs } from "./recovery/outages.ts";
 import type { Rollout } from "./rollout.ts";
 import { assessService, type DeploymentTimes } from "./service-health.ts";
@@ -107,7 +107,7 @@ function stepsOfWaiting(
   if (wanted === undefined) return WAIT;
   const { name, obstacle, retryAtMs = 0, sinceMs } = progress;
   const mustWait = rollout.awaitedBy(wanted) !== undefined;
-  if (rollout.isRollback && runsImmediately(wanted.spec)) {
+  if (isSkippedByRollback(rollout, wanted)) {
     // A service may depend on its restarting database only through this job.
     return mustWait && rollout.restoresData ? WAIT : record(name, { state: "ready" });
   }

@@ -15,7 +15,7 @@ import { runsOf } from "../../rules/revision-runs.ts";
 import { isBetweenRuns, isScheduledJob, startRun } from "../../rules/schedules/runs.ts";
 import { findStack } from "../../rules/stack-members.ts";
 import type { DeployRequest, StackChange, StackPlan } from "./api.ts";
-import { interruptionWarnings, unreachableTaskWarnings } from "./data/abandoned-writers.ts";
+import { interruptionWarnings } from "./data/abandoned-writers.ts";
 import { describeData } from "./data/describe.ts";
 import { leftVolumeWarnings, unmountedVolumeWarnings } from "./data/unmounted-volumes.ts";
 import { locateData } from "./data/locate.ts";
@@ -139,12 +139,7 @@ function warningsBeforeDryRun(
   const view = work.fork.view();
   return [
     ...(mustWait ? [] : jobWarnings(plannedRollout(work, request, proposal), work.time.nowMs)),
-    ...(request.withData === true
-      ? [
-          ...interruptionWarnings(view, request.name),
-          ...unreachableTaskWarnings(view, request.name),
-        ]
-      : []),
+    ...(request.withData === true ? interruptionWarnings(view, request.name) : []),
   ];
 }
 

@@ -2,15 +2,19 @@ import { DEFAULT_UPDATE_CONFIG, hasEnded } from "@waggle/swarm-state";
 import type { Service, ServiceProgress, Task, TaskSpec, View } from "@waggle/swarm-state";
 import { startsUnhealthy } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../../planner/placement.ts";
+import { endedByItself } from "../../planner/restart-policy.ts";
+import { lacksResult, needsCommand } from "../../planner/single-runs.ts";
+import { mustLeaveNode } from "../../planner/task-predicates.ts";
 import { phaseOf } from "../../planner/updater/update-progress.ts";
 import { formerConsumersOf } from "../../planner/volumes/filters.ts";
 import { pinnedVolumesOf, consumersOf } from "../../planner/volumes/pins.ts";
 import { isPinUnconfirmed } from "../../rules/newer-copies.ts";
 import { LOST_TASK_WAIT_MS } from "../../rules/limits.ts";
-import { durationText, errorText, namedNode, namedTask } from "../../rules/format.ts";
+import { durationText, errorText, namedNode, namedTask, stopText } from "../../rules/format.ts";
 import { UNPLACED_MS_MAX } from "./limits.ts";
 import { unhealthyUntilMs } from "./failure-grace-period.ts";
 import { hasReached, progressText, type TaskSummary } from "./task-summary.ts";
+import { lostRunText } from "./lost-runs.ts";
 
 /**
  * Time for the scheduler to place a task that has waited longer, after what it waited for has
@@ -45,7 +49,7 @@ export type ServiceHealth =
   | { readonly type: "failed"; readonly message: string; readonly taskId: string | undefined }
   /** Its update was paused by a failed task, and gets another attempt. */
   | { readonly type: "resume" }
-  /** The task was lost with its node, and has not reported a result. */
+  /** The task of a server without restarts was lost with its node. */
   | { readonly type: "replace"; readonly task: Task }
   | {
       readonly type: "open";
@@ -63,7 +67,7 @@ export function assessService(watched: WatchedService): ServiceHealth {
   const failing = failureStreakOf(watched, monitorMs);
   const certain = certainFailure(watched, failing);
   if (certain !== undefined) return certain;
-  const [lost] = summary.lost;
+  const lost = summary.lost.find((task) => !needsCommand(service, task));
   const replaceAtMs = (lost?.updatedAtMs ?? Infinity) + LOST_TASK_WAIT_MS;
   if (lost !== undefined && replaceAtMs <= nowMs) return { type: "replace", task: lost };
   const isJob = service.jobStatus !== undefined;
@@ -149,10 +153,32 @@ interface Deadline {
 }
 
 function firstDeadline(watched: WatchedService): Deadline {
-  const unhealthy = watched.isUpdate ? watched.summary.starting.filter(startsUnhealthy) : [];
-  return unhealthy
-    .map((task) => healthDeadline(watched, task))
-    .reduce((first, next) => (next.atMs < first.atMs ? next : first), progressDeadline(watched));
+  const { view, service, summary, isUpdate } = watched;
+  const unhealthy = isUpdate ? summary.starting.filter(startsUnhealthy) : [];
+  // A global service does without a node that is down or drained.
+  const lost = summary.lost.filter(
+    (task) => needsCommand(service, task) && (task.slot > 0 || !mustLeaveNode(view, task)),
+  );
+  return [
+    ...unhealthy.map((task) => healthDeadline(watched, task)),
+    ...lost.map((task) => resultDeadline(watched, task)),
+  ].reduce((first, next) => (next.atMs < first.atMs ? next : first), progressDeadline(watched));
+}
+
+/** A run that was lost is not repeated. Its node has until the timeout to report its result. */
+function resultDeadline({ view, timeoutMs, graceUntilMs }: WatchedService, task: Task): Deadline {
+  const { stopCause, nodeId, updatedAtMs, id: taskId } = task;
+  const cause = stopCause === undefined ? errorText(task) : stopText(view, stopCause, nodeId);
+  return {
+    atMs: hasEnded(task) ? 0 : Math.max(graceUntilMs, updatedAtMs + timeoutMs),
+    verdict: () => {
+      if (endedByItself(task)) return failedBy(view, task, "");
+      const message = lacksResult(task)
+        ? `it ${lostRunText(view, task)}`
+        : `task ${namedTask(view, task).name} was interrupted: ${cause}. Check what it has done, and deploy again to repeat it`;
+      return { type: "failed", message, taskId };
+    },
+  };
 }
 
 function healthDeadline({ view, service, graceUntilMs }: WatchedService, task: Task): Deadline {

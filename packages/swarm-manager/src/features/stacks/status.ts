@@ -6,7 +6,7 @@ import type {
   StackDependency,
   View,
 } from "@waggle/swarm-state";
-import { isJob, runsImmediately } from "../../control/methods/service.ts";
+import { isJob } from "../../control/methods/service.ts";
 import { deploymentsOf, lastGoodOf, membersOf } from "../../rules/stack-members.ts";
 import { durationText, errorText } from "../../rules/format.ts";
 import type { StackServiceStatus, StackView } from "./api.ts";
@@ -14,6 +14,7 @@ import { awaitedMember, toleratesLostReplicas, waitText } from "./cluster-rollou
 import { dataWaitText } from "./data-steps.ts";
 import { awaitedJobs } from "./earlier-jobs.ts";
 import { failureGracePeriodOf } from "./failure-grace-period.ts";
+import { isSkippedByRollback, unreachableText } from "./lost-runs.ts";
 import { Rollout } from "./rollout.ts";
 import { dependentsIn } from "./stop-order.ts";
 import { hasReached, progressText, type TaskSummary } from "./task-summary.ts";
@@ -32,12 +33,12 @@ export function stackView(view: View, stack: Stack): StackView {
     return { ...common, services: removalStatuses(view, stack), isRemoving: true };
   }
   const rollout = Rollout.of(view, stack);
-  const jobs = deployment.state === "deploying" ? awaitedJobs(rollout) : [];
+  const jobs = deployment.state === "deploying" ? awaitedJobs(rollout, updatedAtMs) : [];
   const services = [
     ...progress.map((entry) => statusOf(rollout, stack, entry, jobs)),
     ...jobs
       .filter(({ spec }) => !rollout.progress.has(spec.name))
-      .map((job) => awaitedStatus(job, deployment)),
+      .map((job) => awaitedStatus(view, job, deployment)),
   ];
   return { ...common, services };
 }
@@ -52,9 +53,11 @@ function removalStatuses(view: View, stack: Stack): StackServiceStatus[] {
   });
 }
 
-function awaitedStatus({ id, spec }: Service, { timeoutMs }: Deployment): StackServiceStatus {
-  const message = `is still running, and gets ${durationText(timeoutMs)} to end. --force stops it half way`;
-  return { name: spec.name, serviceId: id, state: "updating", message };
+function awaitedStatus(view: View, job: Service, { timeoutMs }: Deployment): StackServiceStatus {
+  const message =
+    unreachableText(view, job) ??
+    `is still running, and gets ${durationText(timeoutMs)} to end. --force stops it half way`;
+  return { name: job.spec.name, serviceId: job.id, state: "updating", message };
 }
 
 /** Explains why a deployment continues although the tasks of a service keep failing. */
@@ -102,8 +105,9 @@ function statusOf(
   const wanted = rollout.services.get(name);
   const isDeploying = deployment.state === "deploying";
   if (failure !== undefined) return status("failed", failure.message);
-  if (service !== undefined && jobs.includes(service)) return awaitedStatus(service, deployment);
-  if (rollout.isRollback && wanted !== undefined && runsImmediately(wanted.spec)) {
+  if (service !== undefined && jobs.includes(service))
+    return awaitedStatus(rollout.view, service, deployment);
+  if (wanted !== undefined && isSkippedByRollback(rollout, wanted)) {
     return status(
       "ready",
       `is not run by a rollback${deployment.data ? "" : ": data stay as they are"}`,
@@ -127,7 +131,7 @@ function statusOf(
   }
   const summary = rollout.taskSummary(name);
   if (service === undefined || summary === undefined) return status("failed", "was removed");
-  const text = progressText(service, summary);
+  const text = unreachableText(rollout.view, service) ?? progressText(service, summary);
   if (toleratesLostReplicas(rollout, name)) {
     return status("updating", `${text}. Its cluster continues without it`);
   }

@@ -17,6 +17,7 @@ import {
 import { withValidTemplates } from "../../control/validate/templates.ts";
 import { ControlError } from "../../errors.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
+import { needsCommand } from "../../planner/single-runs.ts";
 import { isLive, isUnassigned } from "../../planner/task-predicates.ts";
 import { requireObject } from "../../require.ts";
 import { isScheduled } from "../../rules/schedules/labels.ts";
@@ -116,7 +117,11 @@ export function restartReason(rollout: Rollout, wanted: StackService): string | 
   const { spec, precedes } = wanted;
   if (isScheduled(spec)) return undefined;
   const summary = rollout.taskSummary(spec.name);
-  if ((summary?.lastAttempt ?? summary?.lost[0]) !== undefined) return "its last run failed";
+  const failed = summary?.lastAttempt ?? summary?.lost[0];
+  if (failed !== undefined) {
+    const live = requireObject(rollout.view, "service", failed.serviceId);
+    return rollout.isRollback && needsCommand(live, failed) ? undefined : "its last run failed";
+  }
   const stack = findStack(rollout.view, rollout.name);
   const undone = stack && undoneRunOf(rollout.view, stack, rollout.content, wanted);
   if (undone !== undefined) {

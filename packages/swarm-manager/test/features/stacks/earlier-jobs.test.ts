@@ -113,7 +113,7 @@ describe("a running job", () => {
     await cutOffB(run);
     await run.submit();
     await run.pass(LOST_TASK_WAIT_MS - 5_000);
-    expect(run.names("service")).toContain("migrate");
+    expect(run.running()).toContain("db:2");
     expect(await run.finish()).toEqual(REPLACED);
   });
 
@@ -194,15 +194,6 @@ describe("a job that has not begun", () => {
     await run.submit(next, more);
     expect(mayStart(run)).toEqual([]);
   });
-});
-
-test("nobody is told to run a lost job again that the deployment repeats", async () => {
-  const run = await migrating(job("migrate", "long", onB));
-  await cutOffB(run);
-  await run.pass(20_000);
-  const text = await run.swarm.explain("service", "migrate");
-  expect(text).toContain("Revision 2 of stack shop starts another task, unless");
-  expect(text).not.toMatch(/Run it again|is not restarted/);
 });
 
 test.each(["global", "global-job"] as const)(

@@ -2,7 +2,7 @@ import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
 import { describe, expect, test } from "vitest";
 import { app, on, StagedData } from "./staged-data.ts";
 import { DEPLOYMENTS_KEPT, FAILED_TASK_KEPT_MS } from "../../../src/features/stacks/limits.ts";
-import { description, idOf } from "../../support/samples.ts";
+import { description } from "../../support/samples.ts";
 import {
   after,
   job,
@@ -114,29 +114,6 @@ describe("a failure", () => {
     run.swarm.suspect("b", ["a"], "a");
     expect(await run.finish()).toEqual(["1 deployed"]);
     expect(run.created).toHaveLength(4);
-  });
-
-  test.each([
-    ["returns", 1],
-    ["stays away", 2],
-  ])("does not come from a job whose node is lost and %s", async (fate, runs) => {
-    const run = await StagedStack.start();
-    const placement = { ...job("seed").spec.task.placement, constraints: ["node.hostname!=a"] };
-    run.swarm.behaviour = () => ({ state: "running" });
-    await run.submit(stack([job("seed", "1", { task: { ...restart("none"), placement } })]));
-    await run.pass(1_000);
-    const name = ["b", "c"].find((node) => idOf(node) === run.swarm.tasks("seed")[0]?.nodeId)!;
-    await run.swarm.disconnect(name);
-    run.swarm.suspect(name, ["a"], "a");
-    await run.pass(20_000);
-    expect(await run.statuses()).toEqual([
-      "seed updating: 0 of 1 tasks have completed, 1 lost with a node",
-    ]);
-    run.swarm.behaviour = () => ({ state: "complete" });
-    run.swarm.stops = false;
-    if (fate === "returns") await run.swarm.connect(name);
-    expect(await run.finish()).toEqual(["1 deployed"]);
-    expect(run.created).toHaveLength(runs);
   });
 
   test("of an optional dependency does not stop the others", async () => {

@@ -3,6 +3,9 @@ import { expect, test } from "vitest";
 import { after, job, restart, service, stack, StagedStack } from "./staged-stack.ts";
 
 const INTERRUPTED = { state: "failed", error: "a reboot", reason: "interrupted" } as const;
+const COMPOSE = { "waggle.compose": "true" };
+const port = { name: "", protocol: "tcp", targetPort: 80, publishedPort: 80 } as const;
+const endpoint = { mode: "vip", ports: [{ ...port, publishMode: "host" }] } as const;
 const DEPLOYED = ["1 deployed", "2 deployed"];
 
 /** The next `count` tasks of the service that are about to start end like this. */
@@ -20,7 +23,7 @@ test.each([
   ["its own rollback", { update: { ...DEFAULT_UPDATE_CONFIG, failureAction: "rollback" } }],
   ["the order start-first", { update: { ...DEFAULT_UPDATE_CONFIG, order: "start-first" } }],
   ["one attempt", { task: { restart: { ...restart("any").restart, maxAttempts: 1 } } }],
-  ["no restarts", { task: restart("none") }],
+  ["no restarts, and a port", { task: restart("none"), labels: COMPOSE, endpoint }],
 ] as const)("reboots do not fail the update of a service with %s", async (_, parts) => {
   const run = await StagedStack.start();
   await run.deploy(stack([service("web", "1", parts)]));
@@ -29,15 +32,14 @@ test.each([
   expect(run.running()).toEqual(["web:2"]);
 });
 
-test("a deployment repeats a migration that a node of an earlier release reports as interrupted", async () => {
+test("a migration that a node of an earlier release reports as interrupted fails its deployment", async () => {
   const run = await StagedStack.start();
   const error = "the Docker Engine was stopped, and the task with it";
   end(run, "migrate", 1, { state: "failed", error });
-  await run.submit(stack([job("migrate")]));
-  await run.pass(4_000);
-  expect(await run.swarm.explain("service", "migrate")).toContain("another task after 30 s");
-  expect(await run.finish()).toEqual(["1 deployed"]);
-  expect(run.created).toEqual(["migrate:1", "migrate:1"]);
+  expect(await run.deploy(stack([job("migrate")]))).toEqual(["1 failed"]);
+  expect((await run.failure())?.message).toMatch(/was interrupted: the Docker .* deploy again/);
+  expect(run.created).toEqual(["migrate:1"]);
+  expect(await run.deploy(stack([job("migrate")]))).toEqual(["1 failed", "2 deployed"]);
 });
 
 test.each([service, job])(

@@ -109,6 +109,40 @@ test("services that gave up start again, but not those that have done their work
   ).toBe(0);
 });
 
+test("a service without restarts stays down if the outage has not ended it", async () => {
+  const script = { task: restart("none"), labels: { "waggle.compose": "true" } };
+  const { staged, settle } = await loseDatabase(
+    [app("unrelated", "1", [], script), app("drained", "1", [], { ...script, ...NEEDS_DB })],
+    ({ service }, { endedAtMs }) =>
+      service.name === "unrelated" && !endedAtMs ? FAILED : undefined,
+  );
+  const { swarm } = staged;
+  const node = swarm.store.view().get("node", swarm.tasks("drained")[0]!.nodeId)!;
+  await swarm.updateNode(node.description!.hostname, { availability: "drain" });
+  await swarm.updateNode(node.description!.hostname, { availability: "active" });
+  expect((await settle(30)).filter((task) => task !== "db:1")).toEqual([]);
+});
+
+test.for([
+  ["a script", "the volume's node", {}, []],
+  ["a server", "another node", replicas(2), []],
+  ["a server", "the volume's node", replicas(2), ["late:1", "late:1"]],
+] as const)("%s without restarts is lost with %s", async ([, where, mode, created]) => {
+  const task = restart("none");
+  const { staged, settle } = await loseDatabase([app("late", "1", [], { task, ...mode })]);
+  const { store } = staged.swarm;
+  await store.update((tx) => {
+    const { nodeId: home } = volumeNamed(tx, "rows")!;
+    const other = [...tx.list("node")].find(({ id }) => id !== home)!.id;
+    for (const each of staged.swarm.tasks("late")) {
+      const nodeId = where === "another node" ? other : home;
+      tx.update({ ...each, nodeId, desiredState: "shutdown", stopCause: "node-down" });
+    }
+  });
+  staged.swarm.stops = false;
+  expect(await settle(10)).toEqual(created);
+});
+
 test("a service that keeps failing after the outage is left to its policy", async () => {
   const { settle } = await loseDatabase([app("twice", "1", [], { task: TWICE })], ({ service }) =>
     service.name === "twice" ? FAILED : undefined,

@@ -8,6 +8,7 @@ import { isTaskDirty } from "../../../planner/dirty-tasks.ts";
 import { mayStillRun, wasAssigned } from "../../../planner/task-predicates.ts";
 import { findStack, membersOf } from "../../../rules/stack-members.ts";
 import { namedNode } from "../../../rules/format.ts";
+import type { DeployRequest, Hazard } from "../api.ts";
 import { isReplaced } from "../earlier-jobs.ts";
 import type { Rollout } from "../rollout.ts";
 import { updateStackService, type WriteContext } from "../write-service.ts";
@@ -52,8 +53,15 @@ export function interruptionWarnings(view: View, stack: string): string[] {
     );
 }
 
-/** Names the tasks on nodes that are down. Such a node may only be cut off from the managers. */
-export function unreachableTaskWarnings(view: View, stack: string): string[] {
+/**
+ * The tasks on nodes that are down, which a rollback with data cannot stop. Such a node may only be
+ * cut off from the managers.
+ */
+export function unreachableTaskHazards(
+  view: View,
+  { name: stack, withData }: DeployRequest,
+): Hazard[] {
+  if (withData !== true) return [];
   const servicesByNode = new Map<string, Set<string>>();
   for (const { id, spec } of membersOf(view, "service", stack)) {
     for (const task of view.tasksOfService(id)) {
@@ -62,11 +70,12 @@ export function unreachableTaskWarnings(view: View, stack: string): string[] {
       servicesByNode.getOrInsertComputed(task.nodeId, () => new Set()).add(spec.name);
     }
   }
-  return [...servicesByNode].map(
-    ([nodeId, services]) =>
+  return [...servicesByNode].map(([nodeId, services]) => ({
+    code: "unreachable-writer",
+    message:
       `Node ${namedNode(view, nodeId).name} is down, so the rollback cannot stop its tasks of ${[...services].sort().join(", ")}.` +
       " If they still run, they may write to the restored data. Make sure that the machine is off.",
-  );
+  }));
 }
 
 /**

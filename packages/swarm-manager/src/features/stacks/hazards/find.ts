@@ -1,6 +1,8 @@
 // A plan shows its hazards, and `deployStack` refuses them. Both get them from here.
 import type { ForkWork } from "../../../explain/fork.ts";
 import type { Hazard } from "../api.ts";
+import { unreachableTaskHazards } from "../data/abandoned-writers.ts";
+import { lostRunHazards } from "../lost-runs.ts";
 import { dataElsewhereHazards } from "./data-elsewhere.ts";
 import { emptiedValueHazards } from "./emptied-values.ts";
 import { endingStandbyHazards } from "./ending-standbys.ts";
@@ -21,6 +23,8 @@ const FINDERS: readonly ((tried: TriedDeployment) => Hazard[] | Promise<Hazard[]
   endingStandbyHazards,
   emptiedValueHazards,
   exposureHazards,
+  ({ views, request }) => lostRunHazards(views.before, request),
+  ({ views, request }) => unreachableTaskHazards(views.before, request),
 ];
 
 /** Lists the harmful steps of a deployment. */

@@ -9,6 +9,7 @@ import { OUTAGE_AFTERMATH_MS } from "../../../rules/limits.ts";
 /** An outage that has ended. */
 export interface PastOutage extends VolumeOutage {
   readonly endedAtMs: number;
+  readonly volume: Volume;
   /** The services that mount the volume. */
   readonly services: readonly string[];
   /** Those of them that were lost and have started again, with the time of that start. */
@@ -23,7 +24,8 @@ export function outageUntilMs(view: View, service: Service): number {
   return Math.max(0, ...outages.map(({ endedAtMs = Infinity }) => endedAtMs + OUTAGE_AFTERMATH_MS));
 }
 
-export function pastOutageOf(view: View, { name, standby }: Volume): PastOutage | undefined {
+export function pastOutageOf(view: View, volume: Volume): PastOutage | undefined {
+  const { name, standby } = volume;
   const outage = standby?.outage;
   if (outage?.endedAtMs === undefined) return undefined;
   const { sinceMs, endedAtMs, isUnplanned } = outage;
@@ -37,6 +39,7 @@ export function pastOutageOf(view: View, { name, standby }: Volume): PastOutage 
   return {
     ...outage,
     endedAtMs,
+    volume,
     services: tasks.map(({ service }) => service.name),
     restartedAtMs: new Map(restarted.map((task) => [task.service.name, lastStartOf(task)])),
   };

@@ -1,13 +1,14 @@
 // What a replica needs after an outage. Each step follows from the state alone, and makes itself
 // unnecessary, so any leader can take it, and none takes it twice.
 import { hasEnded } from "@waggle/swarm-state";
-import type { Service, StackDependency, Task, View } from "@waggle/swarm-state";
+import type { Service, StackDependency, Task, View, Volume } from "@waggle/swarm-state";
 import { STACK_LABEL, startsUnhealthy } from "@waggle/swarm-state/internal";
 import { clusterMembers } from "../../../planner/clusters/members.ts";
+import { type Casualty, casualtyOf } from "../../../planner/failover/casualties.ts";
 import { protectedVolumesOf } from "../../../planner/failover/protected-volumes.ts";
 import { modeOf } from "../../../planner/modes/mode-of.ts";
 import type { Replica } from "../../../planner/replicas.ts";
-import { endedByItself, hasCompleted } from "../../../planner/restart-policy.ts";
+import { runsOnce } from "../../../planner/single-runs.ts";
 import { isActive } from "../../../planner/task-predicates.ts";
 import { OUTAGE_AFTERMATH_MS } from "../../../rules/limits.ts";
 import { contentOf, findStack } from "../../../rules/stack-members.ts";
@@ -75,7 +76,7 @@ export class Recovery {
   stepFor(replica: Replica, nowMs: number): RecoveryStep | undefined {
     const [view, service] = [this.#view, this.#service];
     if (modeOf(service).decideOne(view, service, replica) !== "run") return undefined;
-    if (replica.finished !== undefined) return this.#startStep(replica.finished);
+    if (replica.finished !== undefined) return this.#startStep(replica.finished, replica.tasks);
     const [task, ...others] = replica.live;
     // A replica with two tasks is being updated.
     if (task === undefined || others.length > 0 || hasEnded(task)) return undefined;
@@ -88,17 +89,24 @@ export class Recovery {
     return atMs === undefined ? undefined : { type: "stop", task, atMs };
   }
 
-  #startStep(task: Task): RecoveryStep | undefined {
-    if (hasCompleted(task)) return undefined;
-    // A fence, a failover or the loss of its machine has ended it.
-    if (!endedByItself(task) || task.stopCause !== undefined) {
+  #startStep(task: Task, siblings: readonly Task[]): RecoveryStep | undefined {
+    const ended = { service: this.#service, task };
+    const isCasualty = (volume: Volume, kind: Casualty): boolean =>
+      casualtyOf(this.#view, ended, volume) === kind;
+    const wasEnded = (volume: Volume): boolean =>
+      isCasualty(volume, "stopped") || (isCasualty(volume, "lost") && wasLostIn(volume, task));
+    if (protectedVolumesOf(this.#view, this.#service).some(wasEnded)) {
       return { type: "start", task, atMs: 0 };
     }
     const failedAtMs = task.status.appliedAtMs;
-    const isEffect = ({ sinceMs, endedAtMs, restartedAtMs }: PastOutage): boolean => {
+    const isFirstRun =
+      runsOnce(task) && !siblings.some((it) => it !== task && it.specVersion === task.specVersion);
+    const isEffect = ({ sinceMs, endedAtMs, restartedAtMs, volume }: PastOutage): boolean => {
+      // A command has started it after the outage.
+      if (isFirstRun && task.createdAtMs > endedAtMs) return false;
       const mayNoticeLate = restartedAtMs.size > 0 || task.createdAtMs >= sinceMs;
       const untilMs = endedAtMs + (mayNoticeLate ? OUTAGE_AFTERMATH_MS : REACTION_MS);
-      return failedAtMs >= sinceMs && failedAtMs <= untilMs;
+      return failedAtMs >= sinceMs && failedAtMs <= untilMs && isCasualty(volume, "failed");
     };
     if (!this.#outages.some(isEffect)) return undefined;
     const delayMs = Math.max(task.spec.restart.delayMs, RESTART_DELAY_MS_MIN);
@@ -132,4 +140,12 @@ export class Recovery {
     );
     return Math.max(0, ...others.map(({ steadyAtMs }) => steadyAtMs));
   }
+}
+
+/** Whether the managers have lost the task during the volume's last outage, or just after it. */
+function wasLostIn({ standby }: Volume, task: Task): boolean {
+  const { sinceMs = Infinity, endedAtMs = Infinity, isUnplanned } = standby?.outage ?? {};
+  const lostAtMs = task.stopCause === undefined ? task.status.appliedAtMs : task.updatedAtMs;
+  const isInTime = lostAtMs >= sinceMs && lostAtMs <= endedAtMs + OUTAGE_AFTERMATH_MS;
+  return isUnplanned === true && isInTime && task.createdAtMs <= endedAtMs;
 }
