@@ -50,7 +50,7 @@ const deploy: Layers = [
   "options.ts",
   "deployment.ts",
   ["git.ts", "task-output.ts"],
-  ["artifacts", "commit-order.ts", "follow.ts", "revision-source.ts"],
+  ["artifacts", "commit-order.ts", "follow.ts", "git-files.ts", "revision-source.ts"],
   ["bundles.ts", "images"],
   "secret-files",
   ["ship.ts", "volumes"],

@@ -58,7 +58,7 @@ export async function shipFolder(shipment: ShipContext, source: FolderSource): P
   return (await upload.finish(config, layers)).digest;
 }
 
-/** Says how a bundle differs from its folder, unless this machine has said so for a deployed one. */
+/** Says how a bundle differs from its folder. For a deployed service, a machine says so once. */
 function notifyOnce(
   shipment: ShipContext,
   { name }: FolderSource,

@@ -7,7 +7,7 @@ import {
   type StackSpecJson,
 } from "@waggle/client";
 import { formatNotice, type Project } from "@waggle/compose";
-import { translateProject, type Translation } from "@waggle/compose/stack";
+import { type Source, translateProject, type Translation } from "@waggle/compose/stack";
 import { applyToStack, type DeployResult } from "./apply.ts";
 import { isDigest } from "./artifacts/names.ts";
 import type { ShipOptions } from "./artifacts/ship-context.ts";
@@ -112,8 +112,10 @@ export async function shipProject(
 ): Promise<StackSpecJson> {
   const { services } = project.deployed;
   const tasks = new Map(services.map(({ Name = "", TaskTemplate }) => [Name, TaskTemplate]));
+  const secretsIn = (sources: readonly Source[]) =>
+    secretsInSources(deployment, project, sources, project.translation.sources);
   await deployment.requireAccepted([
-    ...(await secretsInSources(deployment, project, requests.given, project.translation.sources)),
+    ...(await secretsIn(requests.sources)),
     ...secretsInConfigs(requests.draft),
   ]);
   const images = new ImageDetails(tasks);
@@ -130,6 +132,7 @@ export async function shipProject(
     projectSources: project.translation.sources,
     leaveOut: filesToLeaveOut(project),
     secrets: project.model.secrets,
+    onFallbackBuild: async (build) => deployment.requireAccepted(await secretsIn([build])),
     onRegistryAuth: (image, auth) => images.logins.set(image, auth),
     onPlatforms: (image, platforms) => images.platforms.set(image, platforms),
     onConfig: (image, config) => images.configs.set(image, config),

@@ -52,7 +52,7 @@ export async function followRevision(
   const latest = await watch.untilEnded(number);
   const own = await find(number, latest);
   if (point !== undefined && own?.State === "deployed" && own.PointVolumes === undefined) {
-    // The managers skip only a point that nothing depends on: no job ran, and no data got a new image.
+    // The managers go on without a point only if no job runs, and no data gets a new image.
     const message = `this deployment has no recovery point, because ${point.Name} could not be taken in time. See \`swarm-node explain stack ${name}\``;
     emit({ type: "notice", subject: name, message });
   }

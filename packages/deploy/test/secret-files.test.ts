@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { generateKeyPairSync } from "node:crypto";
 import { mkdir, rm, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import type { Client } from "@waggle/client";
+import { type Client, ClientError } from "@waggle/client";
 import { credentialsFolder } from "@waggle/client/internal";
 import { loadProject } from "@waggle/compose";
 import { describe, expect, test } from "vitest";
@@ -146,6 +146,19 @@ secrets: { a: { file: conf/password } }`;
     const [warning = "", ...hazards] = await ship();
     expect(warning).toContain("warning:");
     expect([namesIn([warning]), namesIn(hazards)]).toEqual([all, ["key"]]);
+  });
+
+  test("has a hazard only once it turns out that its image cannot be pulled", async () => {
+    const pulled = "services: { web: { build: ., image: a.test/web, pull_policy: missing } }";
+    const { ship, client } = await setup(pulled, { Dockerfile: COPY_ALL, key: KEY });
+    const answerWith = (request: () => Promise<unknown>) => Object.assign(client, { request });
+    const Descriptor = { digest: `sha256:${"a".repeat(64)}` };
+    answerWith(() => Promise.resolve({ Descriptor, Platforms: [] }));
+    expect(await ship()).toEqual([]);
+    answerWith(() =>
+      Promise.reject(new ClientError("refused", "manifest unknown", { status: 404 })),
+    );
+    expect(namesIn(await ship())).toEqual(["key"]);
   });
 
   test("ends at its target", async () => {

@@ -90,10 +90,12 @@ async function folderMount(
   const { service, sources, folders, name, isProcess } = context;
   const { source = "", target = "" } = mount;
   const inner = (service.volumes ?? []).filter((other) => isInside(target, other.target ?? ""));
-  // Such as `.:/app` with `/app/node_modules`, which lets a development server see each change.
+  // Such as `.:/app` with `/app/node_modules`, which lets a development server see each change. A
+  // folder outside the build context cannot be in the image.
   if (
     !isProcess &&
     service.build !== undefined &&
+    pathWithin(service.build.context, source) !== undefined &&
     folders.choiceOf(source) === undefined &&
     inner.some((other) => other.type === "volume" && other.source === undefined)
   ) {

@@ -76,8 +76,8 @@ export interface GitFiles {
 /** The options of `translateProject`. */
 export interface TranslateOptions {
   /**
-   * Asks Git about a mounted path. Resolves to `undefined` outside a repository. Default: Git is not
-   * asked, so any file may be code or data.
+   * Asks Git about a mounted path. Resolves to `undefined` outside a repository. Default: Git is
+   * not asked, so any file may be code or data.
    */
   readonly listGitFiles?: ((path: string) => Promise<GitFiles | undefined>) | undefined;
 }

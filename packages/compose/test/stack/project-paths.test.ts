@@ -119,6 +119,13 @@ test("a mount for a development server is left out, with the volume that would k
   expect(notices[0]).toContain("./ seems to be mounted for development, and is left out");
 });
 
+test("a mount for a development server is sent if the build cannot have its files", async () => {
+  const { container } = await translate(
+    web('build: docker, volumes: [".:/app", /app/node_modules]'),
+  );
+  expect(container("web").Mounts).toMatchObject([{ Type: "bundle" }, { Type: "volume" }]);
+});
+
 test.each([
   [
     mounting("./big:/big"),

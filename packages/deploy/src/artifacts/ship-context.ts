@@ -30,6 +30,8 @@ export interface ShipOptions extends Deployment {
   readonly leaveOut?: readonly string[] | undefined;
   /** The secrets of the Compose model, for builds that use them. */
   readonly secrets?: ComposeModel["secrets"];
+  /** Awaited before an image is built because it cannot be pulled. A rejection stops the build. */
+  readonly onFallbackBuild?: ((build: Source) => Promise<void>) | undefined;
   /**
    * Called for each reference that nodes pull with the user's credentials, with the value of
    * `X-Registry-Auth`.

@@ -30,8 +30,6 @@ interface Use extends TagUser {
 
 /** The sources of a project, with a request for each use of a named image. */
 export class ImageRequests {
-  /** The sources as the project has them. */
-  readonly given: readonly Source[];
   /** The stack, with placeholders for its sources. */
   readonly draft: StackSpecJson;
   /** What has to be shipped. */
@@ -48,7 +46,6 @@ export class ImageRequests {
     deployed: DeployedImages,
     pull: DeployOptions["pull"] = false,
   ) {
-    this.given = sources;
     this.#toSpec = toSpec;
     this.#deployed = deployed;
     this.#placeholders = new Map(sources.map((source, at) => [source, `\0source ${at}`]));

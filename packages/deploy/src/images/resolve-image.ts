@@ -160,6 +160,7 @@ async function builtImage(
       `there is no ${missing} to build ${source.image}, and ${whyNotPulled}. Correct \`build\`, or push the image`,
     );
   }
+  await shipment.onFallbackBuild?.(source);
   return (await import("./ship-build.ts")).shipBuild(shipment, source);
 }
 

@@ -50,7 +50,7 @@ export class FolderContents {
       if (stats?.isFile() === true || stats?.isSymbolicLink() === true) files.push(name);
       if (stats?.isDirectory() !== true || queue.length > LISTED_ENTRIES_MAX) continue;
       // Only a container can have made a folder that this user may not read.
-      for (const child of (await readdir(join(path, name)).catch(() => [])).sort()) {
+      for (const child of (await readdir(join(path, name)).catch((): string[] => [])).sort()) {
         if (!LITTER.test(child)) queue.push(posix.join(name, child));
       }
     }
