@@ -5,7 +5,7 @@
 //   npm run compare -- fields names    only these scenarios of Docker Swarm
 //   npm run compare -- compose         only the Compose projects
 //   npm run compare -- compose/ports   only this project
-//   npm run compare -- --at-once 2     how many projects run at the same time; default 4
+//   npm run compare -- --at-once 2     how many projects or sequences run at the same time; default 4
 //   npm run compare -- --all           also prints the explained differences
 //   npm run compare -- --public DIR    only the projects below DIR, rewritten for a stand-in image; with `compose`, also ours
 //   npm run compare -- --public DIR --every 10 --from 3    only its 3rd, 13th, 23rd … project
@@ -81,7 +81,7 @@ if (names.length > 0) {
 }
 if (values.sequences !== undefined) {
   const seeds = Array.from({ length: sequences }, (_, index) => seed + index);
-  if (!(await compareSequences(seeds, steps))) process.exitCode = 1;
+  if (!(await compareSequences(seeds, steps, atOnce))) process.exitCode = 1;
 }
 const hasAllProjects = projects.length === allProjects.length;
 await using opened = new AsyncDisposableStack();

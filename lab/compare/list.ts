@@ -24,7 +24,9 @@ export function printVerdict(
   for (const { path, docker, waggle } of printsAll ? differences : unexplained) {
     console.log(`${path}\n  Docker: ${docker}\n  Waggle: ${waggle}`);
   }
-  if (isComplete && !hasFailed) for (const pattern of unused) console.log(`Unused: ${pattern}`);
+  // The sequences have a run of their own.
+  const missed = unused.filter((pattern) => !pattern.startsWith("sequences/"));
+  if (isComplete && !hasFailed) for (const pattern of missed) console.log(`Unused: ${pattern}`);
   console.log(`${differences.length} differences, ${unexplained.length} not explained`);
   return !hasFailed && unexplained.length === 0;
 }

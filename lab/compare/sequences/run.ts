@@ -1,10 +1,15 @@
 import { execFileSync } from "node:child_process";
+import { mkdtempDisposable } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { messageOf } from "@waggle/node/internal";
 import { findProgram } from "@waggle/test-hosts";
+import { installNode } from "../../bench/built-node.ts";
 import { watchInterrupts } from "../../support/interrupt.ts";
 import { missingForCompose } from "../compose/sides.ts";
+import { readList } from "../list.ts";
 import { Sequence } from "./sequence.ts";
-import { drawSteps } from "./steps.ts";
+import { drawSteps, type Step } from "./steps.ts";
 import { World } from "./world.ts";
 
 /** The BuildKit of earlier Engines has no additional contexts. */
@@ -20,37 +25,80 @@ export function missingForSequences(): string | undefined {
 }
 
 /**
- * Runs a sequence of `count` steps for each seed, and prints its verdict. Returns whether all have
- * passed.
+ * Runs a sequence of `count` steps for each seed, `atOnce` of them side by side, and prints its
+ * verdict. Returns whether all have passed.
  */
-export async function compareSequences(seeds: readonly number[], count: number): Promise<boolean> {
+export async function compareSequences(
+  seeds: readonly number[],
+  count: number,
+  atOnce: number,
+): Promise<boolean> {
   const interrupted = await watchInterrupts();
-  await using opened = new AsyncDisposableStack();
-  const world = await World.open(opened);
-  const version = await world.manager.host.docker(["version", "--format={{.Server.Version}}"]);
+  await using folder = await mkdtempDisposable(join(tmpdir(), "waggle-sequences-"));
+  const program = await installNode(folder.path);
+  const [version = ""] =
+    /\d[^,]*/.exec(execFileSync(findProgram("dockerd")!, ["--version"], { encoding: "utf8" })) ??
+    [];
   const hasBuildx =
     parseInt(version) >= FIRST_ENGINE_FOR_BUILDX && findProgram("docker-buildx") !== undefined;
-  console.log(`Docker Engine ${version.trim()}, ${hasBuildx ? "with" : "without"} buildx`);
-  let passed = 0;
-  for (const seed of seeds) {
-    const startedAt = performance.now();
-    await world.reset();
-    const sequence = new Sequence(world);
-    const taken: string[] = [];
-    try {
-      for (const step of drawSteps(seed, count, hasBuildx)) {
-        interrupted.throwIfAborted();
-        taken.push(`  ${taken.length}. ${step.text}`);
-        await sequence.take(step);
+  console.log(`Docker Engine ${version}, ${hasBuildx ? "with" : "without"} buildx`);
+  const patterns = readList("COMPOSE-DIFFERENCES.md", parseInt(version));
+  const waiting = [...seeds];
+  const passed: Step[][] = [];
+
+  /** Takes seeds until one fails, which may leave a command running or a node away. */
+  const useWorld = async (): Promise<void> => {
+    await using opened = new AsyncDisposableStack();
+    const world = await World.open(opened, program);
+    for (let seed = waiting.shift(); seed !== undefined; seed = waiting.shift()) {
+      const startedAt = performance.now();
+      const steps = drawSteps(seed, count, hasBuildx);
+      const failure = await takeSteps(world, steps, patterns, interrupted);
+      if (interrupted.aborted) return;
+      if (failure !== undefined) {
+        console.log(`Seed ${seed} failed:\n${failure}`);
+        console.log(`Replay: npm run compare -- --sequences 1 --steps ${count} --seed ${seed}\n`);
+        return;
       }
-      passed += 1;
+      passed.push(steps);
       console.log(`Seed ${seed} passed in ${Math.round((performance.now() - startedAt) / 1000)} s`);
-    } catch (error) {
-      if (interrupted.aborted) break;
-      console.log([`Seed ${seed} failed:`, ...taken, messageOf(error).trimEnd()].join("\n"));
-      console.log(`Replay: npm run compare -- --sequences 1 --steps ${count} --seed ${seed}\n`);
     }
+  };
+  const lanes = Array.from({ length: Math.min(atOnce, seeds.length) }, async () => {
+    while (waiting.length > 0 && !interrupted.aborted) await useWorld();
+  });
+  // The other lanes take the seeds of one whose hosts do not start.
+  for (const lane of await Promise.allSettled(lanes)) {
+    if (lane.status === "rejected") console.log(messageOf(lane.reason));
   }
-  console.log(`${passed} of ${seeds.length} sequences passed`);
-  return passed === seeds.length;
+  const kinds = [...Map.groupBy(passed.flat(), ({ kind }) => kind)].map(
+    ([kind, { length }]) => `${kind} ${length}`,
+  );
+  console.log(
+    `${passed.length} of ${seeds.length} sequences passed. Their steps: ${kinds.sort().join(", ")}`,
+  );
+  return passed.length === seeds.length;
+}
+
+/** Resolves to the steps up to one that fails, and its error. */
+async function takeSteps(
+  world: World,
+  steps: readonly Step[],
+  patterns: readonly string[],
+  interrupted: AbortSignal,
+): Promise<string | undefined> {
+  await using opened = new AsyncDisposableStack();
+  const taken: string[] = [];
+  try {
+    await world.reset();
+    const sequence = await Sequence.begin(world, patterns, opened);
+    for (const step of steps) {
+      interrupted.throwIfAborted();
+      taken.push(`  ${taken.length}. ${step.text}`);
+      await sequence.take(step);
+    }
+    return undefined;
+  } catch (error) {
+    return [...taken, messageOf(error).trimEnd()].join("\n");
+  }
 }

@@ -2,7 +2,6 @@ import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { HostSwarm, startCommand, waitUntil } from "@waggle/local-swarm/testing";
 import { type Host, loadTestImage, provideBuildx, startRegistry } from "@waggle/test-hosts";
-import { installNode } from "../../bench/built-node.ts";
 import { inspectAll } from "../compose/engines.ts";
 import {
   assignmentsOf,
@@ -13,6 +12,7 @@ import {
   type State,
   type Texts,
   VERSIONS,
+  WORKER,
 } from "./project.ts";
 
 const SLOW = { timeoutMs: 300_000 };
@@ -28,6 +28,7 @@ const ADMIN: User = { laptop: "ana", role: "admin", builder: "engine", shell: {}
 /**
  * The hosts that all sequences share. Each Engine on which Waggle builds has a twin on which
  * Compose builds and runs, so both programs find the same build cache and the same stale images.
+ * Compose runs the services that are not built on one `server`, which keeps their data.
  */
 export class World {
   readonly #swarm: HostSwarm;
@@ -37,19 +38,44 @@ export class World {
   }
 
   /** The hosts are removed with `opened`. */
-  static async open(opened: AsyncDisposableStack): Promise<World> {
-    const clients = ["upstream", ...LAPTOPS, ...BUILD_HOSTS.map((name) => `${name}-twin`)];
-    const options = { managers: 1, workers: 0, clients, program: installNode };
+  static async open(opened: AsyncDisposableStack, program: readonly string[]): Promise<World> {
+    const clients = [
+      "upstream",
+      "server",
+      ...LAPTOPS,
+      ...BUILD_HOSTS.map((name) => `${name}-twin`),
+    ];
+    const options = { managers: 1, workers: 1, clients, program: () => program, keepsTasks: true };
     const swarm = opened.use(await HostSwarm.create(options));
     await swarm.start();
     const world = new World(swarm);
     await world.#startUpstream();
     await world.#addUsers();
+    await world.placeTasksOn("h1");
     return world;
   }
 
   get manager(): HostSwarm["machines"][number] {
     return this.#swarm.managers[0]!;
+  }
+
+  get worker(): HostSwarm["machines"][number] {
+    return this.#swarm.workers[0]!;
+  }
+
+  get server(): Host {
+    return this.host("server");
+  }
+
+  /** New tasks go to this node, and those of the other one stay there. */
+  async placeTasksOn(name: "h1" | typeof WORKER): Promise<void> {
+    await this.#swarm.docker(["node", "update", "--availability=active", name]);
+    await this.#swarm.docker([
+      "node",
+      "update",
+      "--availability=pause",
+      name === WORKER ? "h1" : WORKER,
+    ]);
   }
 
   host(name: string): Host {
@@ -68,9 +94,7 @@ export class World {
     return runAs(user, host, engine, [...this.#swarm.program, ...args, ...socket]);
   }
 
-  /** Runs Compose on the twin of the user's builder. */
-  compose(user: User, ...args: string[]): Promise<string> {
-    const host = this.twinOf(user);
+  compose(user: User, host: Host, ...args: string[]): Promise<string> {
     const argv = ["docker-compose", "--file=compose.yaml", "--file=pull.yaml", ...args];
     return runAs(user, host, host.engineSocket, argv);
   }
@@ -86,12 +110,7 @@ export class World {
 
   /** Removes the unused images and the build cache of an Engine, and all that its twin has. */
   async prune(name: string): Promise<void> {
-    const twin = this.host(`${name}-twin`);
-    const ids = (await inspectAll(twin, COMPOSE_LABEL)).map(({ Id }) => Id);
-    if (ids.length > 0) await twin.docker(["rm", "--force", ...ids], SLOW);
-    for (const host of [this.host(name), twin]) {
-      await host.docker(["system", "prune", "--all", "--force"], SLOW);
-    }
+    await Promise.all([pruneEngine(this.host(name)), pruneEngine(this.host(`${name}-twin`))]);
   }
 
   /**
@@ -101,14 +120,15 @@ export class World {
   async reset(): Promise<void> {
     const { host, node } = this.manager;
     if ((await node.client.stacks.list()).length > 0) {
-      await this.waggle(ADMIN, "stack", "rm", PROJECT);
+      await this.waggle(ADMIN, "stack", "rm", "--volumes", PROJECT);
     }
     await this.waggle(ADMIN, "env", "rm", "--all", "-p", PROJECT);
     await waitUntil(
       "no tasks",
       async () => (await inspectAll(host, WAGGLE_LABEL)).length === 0 || undefined,
     );
-    await Promise.all(BUILD_HOSTS.map((name) => this.prune(name)));
+    await Promise.all([pruneEngine(this.server), ...BUILD_HOSTS.map((name) => this.prune(name))]);
+    await this.server.docker(["volume", "rm", "--force", `${PROJECT}_rows`]);
     for (const name of LAPTOPS) {
       await rm(join(this.host(name).directory, ".cache"), { recursive: true, force: true });
     }
@@ -132,6 +152,8 @@ export class World {
         await loadTestImage(host, { reference: `${image}:${version}`, config, folders });
       }
     }
+    await loadTestImage(host, { reference: `${REGISTRY}/tool` });
+    await host.docker(["push", `${REGISTRY}/tool`], SLOW);
   }
 
   async #addUsers(): Promise<void> {
@@ -163,6 +185,13 @@ export class World {
 /** The folder of a host's copy of the project. */
 export function projectOn(host: Host): string {
   return join(host.directory, PROJECT);
+}
+
+/** Removes the containers of Compose, and then all unused images and caches. */
+async function pruneEngine(host: Host): Promise<void> {
+  const ids = (await inspectAll(host, COMPOSE_LABEL)).map(({ Id }) => Id);
+  if (ids.length > 0) await host.docker(["rm", "--force", ...ids], SLOW);
+  await host.docker(["system", "prune", "--all", "--force"], SLOW);
 }
 
 async function runAs(
