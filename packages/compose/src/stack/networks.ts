@@ -1,5 +1,6 @@
 import type { NetworkSpecJson, TaskSpecJson } from "@waggle/client";
 import type { ComposeModel, Network } from "../model/project.ts";
+import type { Service } from "../model/service.ts";
 import { NOT_FOR_PROCESSES } from "./check-keys.ts";
 import type { ServiceContext } from "./context.ts";
 import { NAME_LENGTH_MAX } from "./limits.ts";
@@ -79,6 +80,13 @@ function nameOf({ name, external: isExternal }: Network): string {
   return isExternal === true ? name : validName(name, NAME_LENGTH_MAX);
 }
 
+/** With an empty `network_mode`, Compose uses the default network if another service has it. */
+export function joinedNetworksOf({ project, service }: ServiceContext): Service["networks"] {
+  const hasDefault =
+    service.network_mode === undefined && project.model.networks?.["default"] !== undefined;
+  return service.networks ?? (hasDefault ? { default: null } : undefined);
+}
+
 /** The networks of a service, with its names in each. */
 export function attachmentsOf(context: ServiceContext): NonNullable<TaskSpecJson["Networks"]> {
   const { project, service, key, links, report, isProcess } = context;
@@ -102,16 +110,17 @@ export function attachmentsOf(context: ServiceContext): NonNullable<TaskSpecJson
     } else if (isProcess && mode !== "host") report.at("network_mode").refuse(NOT_FOR_PROCESSES);
     return [{ Target: mode }];
   }
-  if (service.networks === undefined) {
+  const joined = joinedNetworksOf(context);
+  if (joined === undefined) {
     report
       .at("network_mode")
-      .refuse("is empty, so the service would be in no network. Remove it, or write `none`");
+      .notice("is empty, so the service is in no network. Remove it, or give it a value");
   }
   const names = [
     ...(containerName === undefined ? [] : [containerName]),
     ...(links.get(key) ?? []),
   ];
-  return sortedEntries(service.networks).map(([networkKey, attachment]) => {
+  return sortedEntries(joined).map(([networkKey, attachment]) => {
     const Target = nameOf(project.model.networks?.[networkKey] ?? { name: networkKey, ipam: {} });
     if (BUILT_IN.has(Target)) return { Target };
     const own = attachment?.use_service_name_alias === false ? [] : [key];

@@ -3,6 +3,7 @@ import type { Port } from "../model/service.ts";
 import { requireOneOf } from "./choice.ts";
 import type { ServiceContext } from "./context.ts";
 import type { Diagnostics } from "./diagnostics.ts";
+import { joinedNetworksOf } from "./networks.ts";
 
 /** Translates `ports` and `deploy.endpoint_mode`. */
 export function endpointOf(context: ServiceContext): EndpointSpecJson {
@@ -43,8 +44,9 @@ export function endpointOf(context: ServiceContext): EndpointSpecJson {
  * outbound access. A file with `driver: overlay` is written for Docker Swarm, which publishes such
  * ports anyway.
  */
-function hasOnlyInternalNetworks({ project: { model }, service }: ServiceContext): boolean {
-  const networks = Object.keys(service.networks ?? {}).map((key) => model.networks?.[key]);
+function hasOnlyInternalNetworks(context: ServiceContext): boolean {
+  const { model } = context.project;
+  const networks = Object.keys(joinedNetworksOf(context) ?? {}).map((key) => model.networks?.[key]);
   return (
     networks.length > 0 &&
     networks.every((network) => network?.internal === true && network.driver !== "overlay")

@@ -113,6 +113,14 @@ function dependenciesOf({ project: { model }, service }: ServiceContext): StackD
  */
 function stepOf(context: ServiceContext, task: TaskSpecJson, step: Step): TaskSpecJson {
   const { ContainerSpec: container } = task;
+  const anonymous = container.Mounts?.find(
+    ({ Type, Source }) => Type === "volume" && Source === undefined,
+  );
+  if (anonymous !== undefined) {
+    context.report
+      .at("pre_start")
+      .refuse(`a step cannot share the anonymous volume ${anonymous.Target}. Give it a name`);
+  }
   const Image =
     step.image === undefined
       ? container.Image

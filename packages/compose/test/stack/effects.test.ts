@@ -73,6 +73,16 @@ test("a step of pre_start has the service's user, unless it has an image of its 
   expect(users).toEqual(["app", undefined]);
 });
 
+test("a service with an empty network_mode joins the default network of the others", async () => {
+  const { service, notices } = await translate(
+    web('network_mode: "${UNSET}"', "  db: { image: a }"),
+  );
+  expect(service("web").TaskTemplate.Networks).toEqual([
+    { Target: "shop_default", Aliases: ["web"] },
+  ]);
+  expect(notices).toEqual([]);
+});
+
 describe("an option of a bridge", () => {
   const withOption = (option: string) =>
     translate(web("", `networks: { default: { driver_opts: { com.docker.network.${option} } } }`));

@@ -294,6 +294,7 @@ test("keys without an effect get a notice with their line", async () => {
 test.each([
   ["build: { sbom: true, provenance: false }", "build.sbom: has no effect"],
   ["build: { secrets: [{ source: s, mode: 0400 }] }", "build.secrets.mode: has no effect"],
+  ['network_mode: "${UNSET}"', "network_mode: is empty, so the service is in no network"],
   ['environment: ["${UNSET}"]', "environment: an item without a name is left out"],
   ["image: process, command: a, expose: [80, 53/udp]", "expose: 53/udp has no effect"],
 ])("%s gets a notice", async (keys, text) => {
@@ -303,7 +304,10 @@ test.each([
 });
 
 test.each([
-  ['network_mode: "${UNSET}"', "network_mode: is empty, so the service would be in no network"],
+  [
+    "volumes: [/a], pre_start: [{ command: a }]",
+    "pre_start: a step cannot share the anonymous volume /a",
+  ],
   [
     "volumes: [{ type: bind, source: /srv/a, target: /a, bind: { selinux: Z, recursive: disabled } }]",
     "volumes: `Z` has no effect with `recursive`",
