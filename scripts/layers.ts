@@ -53,7 +53,7 @@ const deploy: Layers = [
   ["artifacts", "commit-order.ts", "follow.ts", "git-files.ts", "revision-source.ts"],
   ["bundles.ts", "images"],
   "secret-files",
-  ["ship.ts", "volumes"],
+  ["ship.ts", "volumes", "volumes-from.ts"],
   "apply.ts",
   "deploy-project.ts",
   "ship-service.ts",

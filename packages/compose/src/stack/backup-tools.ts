@@ -16,8 +16,8 @@ const STOPS_BY_DEFAULT: readonly (readonly [label: RegExp, exception: string])[]
 ];
 
 /**
- * Refuses the labels of backup tools that stop containers through the Engine: they would copy the files while
- * the replacement task writes to them.
+ * Refuses the labels of backup tools that stop containers through the Engine: they would copy the
+ * files while the replacement task writes to them.
  */
 export function refuseStoppingBackupTools({ labels = {} }: Service, report: Diagnostics): void {
   const names = Object.keys(labels).filter((name) => labels[name] !== "false");

@@ -29,7 +29,7 @@ beforeEach(async () => {
 
 const writer = (more = {}, version = "1") => app("writer", version, [bound(PATH)], more);
 const reader = (more = {}, version = "1") => app("reader", version, [bound(PATH, true)], more);
-const hazardsOf = async (spec: StackSpec) => (await data.plan(spec)).hazards ?? [];
+const hazardsOf = async (spec: StackSpec) => (await data.plan(spec)).hazards;
 
 describe("the reader of a path runs beside its writer", () => {
   test("with all its replicas, also after an update", async () => {

@@ -42,8 +42,8 @@ export function pathsOverlap(one: string, other: string): boolean {
 
 /**
  * The host paths that can be pinned. Each replica has its own pins, because the same path is
- * another folder on each node. All tasks of a job count as one replica, and so do all that only read
- * a path. A one-off command counts as the first replica of its service.
+ * another folder on each node. All tasks of a job count as one replica, and so do all that only
+ * read a path. A one-off command counts as the first replica of its service.
  */
 export function hostPathsOf({ spec, service, slot, jobIteration }: VolumeUser): HostPath[] {
   if (slot === 0) return [];

@@ -36,7 +36,7 @@ export function mountedPathsOf({ task }: ServiceSpec, access: "written" | "read"
 export function needsSeveralNodes(spec: ServiceSpec): boolean {
   const { mode, task, endpoint } = spec;
   if (mode.type.startsWith("global")) return true;
-  const hasHostPort = endpoint?.ports?.some(
+  const hasHostPort = endpoint?.ports.some(
     ({ publishMode, publishedPort }) => publishMode === "host" && publishedPort > 0,
   );
   return replicaCountOf(spec) > (hasHostPort ? 1 : task.placement.maxReplicasPerNode || Infinity);
