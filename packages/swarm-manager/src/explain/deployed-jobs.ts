@@ -4,30 +4,37 @@ import type { Task, View } from "@waggle/swarm-state";
 import { STACK_LABEL, wasInterrupted } from "@waggle/swarm-state/internal";
 import { hadToLeaveNode } from "../planner/restart-policy.ts";
 import { lacksResult, needsCommand } from "../planner/single-runs.ts";
+import { mayStillRun } from "../planner/task-predicates.ts";
 import { LOST_TASK_WAIT_MS } from "../rules/limits.ts";
+import { lostRunAdvice, whereItMayRun } from "../rules/lost-run-advice.ts";
 import { deploymentsOf, findStack } from "../rules/stack-members.ts";
 import { durationText } from "../rules/format.ts";
 import { info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 
-/** Explains that a deployment reruns the task, or waits for it. A manual run would be a duplicate. */
+/** Explains that nothing repeats a task of a stack whose node has not reported its end. */
+export function lostWithoutResult(view: View, task: Task): Finding | undefined {
+  const isLost = task.slot > 0 && hadToLeaveNode(task) && lacksResult(task);
+  if (!isLost || mayStillRun(view, task) || !isSingleRun(view, task)) return undefined;
+  const text = `It is not restarted, because it ${whereItMayRun(view, task)}.`;
+  return problem("not-restarted", text, { advice: [`${lostRunAdvice(view, task)}.`] });
+}
+
+/** Explains that a deployment will rerun the task. A manual run would be a duplicate. */
 export function repeatedByDeployment(view: View, task: Task): Finding | undefined {
   const { service } = task;
   const stack = findStack(view, service.labels[STACK_LABEL] ?? "");
   if (stack?.deployment.state !== "deploying") return undefined;
   const { state } = stack.progress.find(({ name }) => name === service.name) ?? {};
   const subject = `Revision ${stack.deployment.number} of stack ${stack.name}`;
-  const owner = view.get("service", task.serviceId);
-  const isSingle = owner !== undefined && needsCommand(owner, task);
-  if (isSingle && hadToLeaveNode(task) && lacksResult(task)) {
-    const text = `${subject} starts no other task, because this one may still be running.`;
-    const advice = ["Bring its node back. If that is impossible, `deploy` says how to go on."];
-    return problem("deploying", text, { advice });
-  }
   if (state === "waiting" && stack.deployment.rollbackTo === undefined) {
     return info("deploying", `${subject} starts another task in its turn.`);
   }
-  if (isSingle || state !== "updating" || !(hadToLeaveNode(task) || wasInterrupted(task)))
+  if (
+    isSingleRun(view, task) ||
+    state !== "updating" ||
+    !(hadToLeaveNode(task) || wasInterrupted(task))
+  )
     return undefined;
   const when = wasInterrupted(task) ? " after" : ", unless this one reports its result within";
   const text = `${subject} starts another task${when} ${durationText(LOST_TASK_WAIT_MS)}.`;
@@ -48,4 +55,10 @@ export function leftByRollback(view: View, task: Task): Finding | undefined {
   if (rollback === undefined) return undefined;
   const text = `Revision ${rollback.number} is a rollback, and runs no jobs. The next deployment runs this one again.`;
   return info("rolled-back", text);
+}
+
+function isSingleRun(view: View, task: Task): boolean {
+  const service = view.get("service", task.serviceId);
+  const stack = findStack(view, task.service.labels[STACK_LABEL] ?? "");
+  return service !== undefined && stack !== undefined && needsCommand(service, task);
 }

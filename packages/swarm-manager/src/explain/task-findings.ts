@@ -30,7 +30,7 @@ import {
 import { howToChange, howToRunAgain } from "./advice.ts";
 import { impairedFinding } from "./conditions.ts";
 import { type ExplainContext, info, problem, rankFindings, type LazyFinding } from "./context.ts";
-import { leftByRollback, repeatedByDeployment } from "./deployed-jobs.ts";
+import { leftByRollback, lostWithoutResult, repeatedByDeployment } from "./deployed-jobs.ts";
 import { restartsAfterOutage } from "./failover.ts";
 import { missingDiskFinding } from "./missing-disk.ts";
 import type { Explanation, Finding } from "./explanation.ts";
@@ -97,9 +97,10 @@ export function lazyTaskFindings(
     add(
       "not-restarted",
       () =>
+        restartsAfterOutage(view, task) ??
+        lostWithoutResult(view, task) ??
         repeatedByDeployment(view, task) ??
         rolledBack ??
-        restartsAfterOutage(view, task) ??
         explainNotRestarted(task),
     );
   }

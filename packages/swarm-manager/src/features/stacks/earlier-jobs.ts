@@ -3,7 +3,7 @@
 import { hasEnded, type Service, type Task, type Transaction } from "@waggle/swarm-state";
 import { isJob } from "../../control/methods/service.ts";
 import { isControlError, precondition } from "../../errors.ts";
-import { isLive, wasAssigned } from "../../planner/task-predicates.ts";
+import { isLive, mayStillRun, wasAssigned } from "../../planner/task-predicates.ts";
 import { LOST_TASK_WAIT_MS } from "../../rules/limits.ts";
 import { isScheduled } from "../../rules/schedules/labels.ts";
 import { deployedServices } from "../../rules/stack-members.ts";
@@ -112,9 +112,15 @@ function isJobInProgress(rollout: Rollout, job: Service): boolean {
  */
 export function givenUpAtMs({ view }: Rollout, job: Service): number {
   const tasks = [...view.tasksOfService(job.id)];
+  if (tasks.some(mayBeRunning)) return Infinity;
   const run = lostRunOf(view, job);
-  const lost = tasks.filter((task) => isLost(task) || task.id === run?.id);
-  if (lost.length === 0 || tasks.some(mayBeRunning)) return Infinity;
+  if (run !== undefined) {
+    // Its deployment has waited already, and has changed the task when it failed.
+    const downAtMs = view.get("node", run.nodeId)?.outage?.atMs ?? -Infinity;
+    return mayStillRun(view, run) ? Infinity : downAtMs + LOST_TASK_WAIT_MS;
+  }
+  const lost = tasks.filter(isLost);
+  if (lost.length === 0) return Infinity;
   return lost.reduce((time, task) => Math.max(time, task.updatedAtMs), 0) + LOST_TASK_WAIT_MS;
 }
 

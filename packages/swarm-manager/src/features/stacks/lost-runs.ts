@@ -7,12 +7,10 @@ import { groupReplicas } from "../../planner/replicas.ts";
 import { hadToLeaveNode, hasCompleted } from "../../planner/restart-policy.ts";
 import { lacksResult, needsCommand } from "../../planner/single-runs.ts";
 import { mayStillRun } from "../../planner/task-predicates.ts";
-import { namedNode } from "../../rules/format.ts";
+import { JOB_MAY_RUN, lostRunAdvice, whereItMayRun } from "../../rules/lost-run-advice.ts";
 import { deployedServices } from "../../rules/stack-members.ts";
 import type { DeployRequest, Hazard } from "./api.ts";
 import type { Rollout } from "./rollout.ts";
-
-const JOB_MAY_RUN = "job-may-run";
 
 /**
  * A task of the service that had to leave its node, and has not reported its end. Global services
@@ -27,7 +25,7 @@ export function lostRunOf(view: View, service: Service): Task | undefined {
 
 /** Says why a lost run is not repeated, and how to decide. */
 export function lostRunText(view: View, task: Task): string {
-  return `${whereItMayRun(view, task)}. ${adviceOf(view, task)} run \`swarm-node deploy --accept ${JOB_MAY_RUN}\``;
+  return `${whereItMayRun(view, task)}. ${lostRunAdvice(view, task)}`;
 }
 
 /** {@link lostRunText}, if the service has a lost run whose node cannot report. */
@@ -40,7 +38,7 @@ export function unreachableText(view: View, service: Service): string | undefine
 export function lostRunHazards(view: View, { name, spec }: DeployRequest): Hazard[] {
   return (spec === undefined ? [] : unreachableRuns(view, name)).map((task) => ({
     code: JOB_MAY_RUN,
-    message: `${task.service.name} ${whereItMayRun(view, task)}, so it could run twice at once. ${adviceOf(view, task)} accept this.`,
+    message: `${task.service.name} ${whereItMayRun(view, task)}, so it could run twice at once. ${lostRunAdvice(view, task, "accept this")}.`,
   }));
 }
 
@@ -84,15 +82,4 @@ function unreachableRuns(view: View, stack: string): Task[] {
   return deployedServices(view, stack)
     .flatMap((service) => lostRunOf(view, service) ?? [])
     .filter((task) => !mayStillRun(view, task));
-}
-
-function whereItMayRun(view: View, { nodeId }: Task): string {
-  const state = view.get("node", nodeId) === undefined ? "was removed" : "does not answer";
-  return `may still be running on node ${namedNode(view, nodeId).name}, which ${state}`;
-}
-
-function adviceOf(view: View, { nodeId }: Task): string {
-  return view.get("node", nodeId) === undefined
-    ? "Turn that machine off, check what the run has done, and"
-    : "Bring the node back to get the result. Or turn its machine off, check what the run has done, and";
 }

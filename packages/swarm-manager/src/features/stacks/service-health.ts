@@ -162,7 +162,7 @@ function firstDeadline(watched: WatchedService): Deadline {
   return [
     ...unhealthy.map((task) => healthDeadline(watched, task)),
     ...lost.map((task) => resultDeadline(watched, task)),
-  ].reduce((first, next) => (next.atMs < first.atMs ? next : first), progressDeadline(watched));
+  ].reduce((first, next) => (next.atMs <= first.atMs ? next : first), progressDeadline(watched));
 }
 
 /** A run that was lost is not repeated. Its node has until the timeout to report its result. */

@@ -120,7 +120,8 @@ export function restartReason(rollout: Rollout, wanted: StackService): string | 
   const failed = summary?.lastAttempt ?? summary?.lost[0];
   if (failed !== undefined) {
     const live = requireObject(rollout.view, "service", failed.serviceId);
-    return rollout.isRollback && needsCommand(live, failed) ? undefined : "its last run failed";
+    if (rollout.isRollback && needsCommand(live, failed)) return undefined;
+    return `its last run ${failed === summary?.lastAttempt ? "failed" : "was lost"}`;
   }
   const stack = findStack(rollout.view, rollout.name);
   const undone = stack && undoneRunOf(rollout.view, stack, rollout.content, wanted);

@@ -56,11 +56,11 @@ describe.for(KINDS)("%s", ([, name, make]) => {
       const { run } = await begun({ state });
       await loseB(run);
       expect((await run.statuses()).join()).toMatch(ADVICE);
-      expect(await run.swarm.explain("service", name)).toContain("starts no other task");
       run.changeLeader();
-      expect((await run.submit(spec)).number).toBe(2);
+      expect((await run.submit(spec, { timeoutMs: 5_000 })).number).toBe(2);
       expect(await run.finish()).toEqual(["1 deployed", "2 failed", "3 deployed as 1"]);
       expect((await run.failure())?.message).toMatch(ADVICE);
+      expect((await run.swarm.explain("service", name)).replaceAll("\n", " ")).toMatch(ADVICE);
       for (const more of [{}, FORCE]) expect(await refused(run.submit(spec, more))).toMatch(ADVICE);
       expect(runs(run)).toHaveLength(1);
       run.endsLongJobs = true;
