@@ -69,7 +69,7 @@ test(
     const stopped = await run(["deploy", "--yes"]);
     expect(stopped.code).toBe(1);
     expect(stopped.stdout + stopped.stderr).toContain("files-left-behind: ./data has changed");
-    expect(await deploy("--accept=files-left-behind")).not.toContain("restarts");
+    expect(await deploy("--accept=files-left-behind")).toContain("nothing restarts");
     expect(await deploy()).toContain("No changes");
     expect(await inTask("site", "cat /rows")).toBe("old\nnew\n");
 
