@@ -94,8 +94,16 @@ export async function followRevision(
   }
   throw new DeployError(
     "rolled-back",
-    `${failed}. The stack is back at revision ${restored}${exceptionsOf(rollback)}; data in volumes were not rolled back.${own.PointVolumes ? ` To bring them back too: \`swarm-node stack rollback ${name} --with-data\`.` : ""}`,
+    `${failed}. The stack is back at revision ${restored}${exceptionsOf(rollback)}; data in volumes were not rolled back.${own.PointVolumes ? ` To bring them back too: \`swarm-node stack rollback ${name} --with-data\`.` : ""}${olderImagesAdvice(name, rollback)}`,
   );
+}
+
+function olderImagesAdvice(
+  stack: string,
+  { KeptImages: kept = [], RollbackTo }: RevisionJson,
+): string {
+  if (kept.every(({ Reason }) => Reason === "restored-image-failed")) return "";
+  return ` If a kept image is the cause, and has not converted its data: \`swarm-node stack rollback ${stack} ${RollbackTo} --accept older-image\`.`;
 }
 
 function exceptionsOf({ KeptImages: kept = [] }: RevisionJson): string {

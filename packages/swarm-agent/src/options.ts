@@ -1,4 +1,4 @@
-import type { ManagerPeer, NodeDescription, Task, Trust } from "@waggle/swarm-state";
+import type { ManagerPeer, NodeDescription, Task, TaskReason, Trust } from "@waggle/swarm-state";
 import { RESUME_TASKS, type ResumeTasks } from "./isolation/restart-rules.ts";
 import type { AgentClock } from "./clock.ts";
 import type { NetworkUpdate } from "./dependencies/network-tracker.ts";
@@ -98,10 +98,13 @@ export interface AgentOptions {
   /**
    * A readiness probe, polled after a task starts. The task stays `starting` while this returns a
    * reason, which becomes its message. A `failure` means that the task responded incorrectly; after
-   * its health check's start period, that makes it unhealthy.
+   * its health check's start period, that makes it unhealthy, by default with the reason
+   * `unhealthy-start`.
    */
   readonly whyNotReady?:
-    | ((task: Task) => Promise<string | { readonly failure: string } | undefined>)
+    | ((
+        task: Task,
+      ) => Promise<string | { readonly failure: string; readonly reason?: TaskReason } | undefined>)
     | undefined;
   /**
    * What happens to the tasks when the managers no longer know this node, because it was removed

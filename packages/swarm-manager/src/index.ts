@@ -94,6 +94,7 @@ export type {
 } from "./features/status/api.ts";
 export type { AlertReads, AlertsView, AlertWrites, PerAlertUrl } from "./features/alerts/api.ts";
 export type { VariableReads, VariableUpdate, VariableWrites } from "./features/variables/api.ts";
+export type { PageRequest, RequestPage } from "./ports/pages.ts";
 export type { CallWebhook } from "./ports/webhook.ts";
 export type { OneOffCommand, OneOffRequest, OneOffWrites } from "./features/one-offs/api.ts";
 export type { JobReads, JobView, JobWrites, RunView } from "./features/schedules/api.ts";

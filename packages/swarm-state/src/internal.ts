@@ -112,8 +112,8 @@ export {
   whyNoProcess,
 } from "./swarm/objects/process-features.ts";
 export { toStackService } from "./swarm/objects/revision.ts";
-export { routeChecksOf } from "./swarm/objects/route-checks.ts";
-export type { RouteCheck } from "./swarm/objects/route-checks.ts";
+export { isWebPort, routeChecksOf, routePagesOf } from "./swarm/objects/route-checks.ts";
+export type { PageResult, RouteCheck, ServerError } from "./swarm/objects/route-checks.ts";
 export {
   isRouteLabel,
   readRouteLabels,
@@ -218,7 +218,13 @@ export {
 } from "./swarm/store/tables/index-keys.ts";
 export { TAR_BLOCK_BYTES, tarChecksumOf, type TarEntry } from "./swarm/tar/header.ts";
 export { type TarVisitor, validateArchiveStream } from "./swarm/tar/scanner.ts";
-export { isPaused, startsUnhealthy, taskReasonOf, wasInterrupted } from "./swarm/task-reason.ts";
+export {
+  isPaused,
+  startsUnhealthy,
+  startsWithServerErrors,
+  taskReasonOf,
+  wasInterrupted,
+} from "./swarm/task-reason.ts";
 export type { QueuePosition, Reconciler } from "./swarm/work/reconciler.ts";
 export { type ReconcileFailure, WorkQueue } from "./swarm/work/work-queue.ts";
 export { type TimeSliceClock, TimeSlicer } from "./helpers/time-slicer.ts";

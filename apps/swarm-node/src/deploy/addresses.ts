@@ -2,15 +2,13 @@ import { isIPv6 } from "node:net";
 import type { Client, NodeJson, PortJson, ServiceJson } from "@waggle/client";
 import { mapLimited, listStackServices, STACK_LABEL } from "@waggle/client/internal";
 import type { Deployment } from "@waggle/deploy/internal";
+import { isWebPort } from "@waggle/swarm-state/internal";
 import type { CliIo } from "../io/cli-io.ts";
 import { counted, renderLines } from "../io/output.ts";
 import { REACH_CONCURRENCY } from "../limits.ts";
 import type { ProbeTarget } from "../reach/nodes.ts";
 import { numbersText, type PortRange, rangesOf } from "../reach/port-ranges.ts";
 import type { AddressProber } from "./address-prober.ts";
-
-/** Ports on which programs usually speak HTTP. Others are printed without a scheme. */
-const WEB_PORT = /^(?:80|[3459]000|8\d{3})$/;
 
 /** What a command needs to read a stack after its deployment, and to print the result. */
 export type StackIo = CliIo & Pick<Deployment, "emit"> & { readonly client: Client };
@@ -224,7 +222,5 @@ function addressOf(probeTarget: ProbeTarget | undefined, range: PortRange): stri
   const address = `${isIPv6(host) ? `[${host}]` : host}:${numbersText(range)}`;
   if (protocol !== "tcp" || range.length > 1) return `${address}/${protocol}`;
   if (target === 443 || target === 8443) return `https://${address}/`;
-  return [published, target].some((number) => WEB_PORT.test(String(number)))
-    ? `http://${address}/`
-    : address;
+  return [published, target].some(isWebPort) ? `http://${address}/` : address;
 }

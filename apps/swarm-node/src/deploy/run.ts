@@ -14,7 +14,7 @@ import {
 } from "@waggle/deploy";
 import { repeatWhileDown } from "@waggle/deploy/internal";
 import type { CliIo } from "../io/cli-io.ts";
-import { printRiskSummary } from "../io/risk-summary.ts";
+import { printRiskSummary, readRiskCodes } from "../io/risk-summary.ts";
 import type { StackIo } from "./addresses.ts";
 import { hazardOptions } from "./hazards.ts";
 import type { JsonReport } from "./json-report.ts";
@@ -63,6 +63,9 @@ export async function runDeploy(
   const project = await readForDeployment(client, files);
   const { name } = project.model;
   if (io.report) io.report.stack = name;
+  // A new stack has none yet, and a failed read only repeats the summary.
+  const earlierRisks =
+    flags.dryRun || flags.detach ? [] : await readRiskCodes(client, name, io).catch(() => []);
   const deployOptions = (emit: (event: DeployEvent) => void): DeployOptions => ({
     ...optionsOf(flags, io),
     confirm: async () => {
@@ -90,7 +93,8 @@ export async function runDeploy(
     deployProject(client, project, deployOptions(emit)),
   );
   await printResult({ ...io, client, emit: createProgressPrinter(name, io) }, result, flags);
-  if (result.revision !== undefined && !flags.detach) await printRiskSummary(client, name, io);
+  if (result.revision !== undefined && !flags.detach)
+    await printRiskSummary(client, name, io, earlierRisks);
 }
 
 export async function runRollback(

@@ -10,7 +10,7 @@ import { type AddressResult, isServerError } from "./addresses.ts";
 const PAGE_LOG_LINES = 15;
 
 /**
- * Warns of each server error. Some applications name the cause only on their page, and others only
+ * Reports the server errors that have failed no deployment, such as those of a first release. Some applications name the cause only on their page, and others only
  * in their output.
  */
 export async function describeServerErrors(
@@ -24,7 +24,7 @@ export async function describeServerErrors(
       .filter(({ service }) => service === name)
       .map(({ url, problem }) => `Warning: ${name} fails at ${url} with ${problem}`),
     ...(await readLastOutput(client, name)),
-    `  It was not rolled back, and may still be starting. See \`swarm-node service logs --tail 50 ${name}\`.`,
+    `  It may still be starting. Only a deployment that breaks a working page is rolled back. See \`swarm-node service logs --tail 50 ${name}\`.`,
   ]);
   return renderLines(lines.flat());
 }

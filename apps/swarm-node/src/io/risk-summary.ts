@@ -8,18 +8,18 @@ const RISKS_TIMEOUT_MS = 10_000;
 /**
  * Prints one line to standard error if the stack has risks that it has not accepted. Never rejects,
  * because the command that calls it has done its work.
+ * @param known - The codes of risks that were named before. If there is no other, it prints nothing.
  */
 export async function printRiskSummary(
   client: Pick<Client, "status">,
   stack: string,
   io: Pick<CliIo, "err" | "signal">,
+  known: readonly string[] = [],
 ): Promise<void> {
   const more = `See \`swarm-node status ${stack}\`.`;
   try {
-    const signal = AbortSignal.any([io.signal, AbortSignal.timeout(RISKS_TIMEOUT_MS)]);
-    const { Risks: risks } = await client.status({ stack, signal });
-    const codes = [...new Set(risks.map(({ Code }) => Code))];
-    if (codes.length === 0) return;
+    const codes = await readRiskCodes(client, stack, io);
+    if (codes.every((code) => known.includes(code))) return;
     io.err(
       `${stack} has ${counted(codes.length, "risk")}: ${oneLine(codes.join(", "))}. ${more}\n`,
     );
@@ -27,4 +27,15 @@ export async function printRiskSummary(
     if (io.signal.aborted) return;
     io.err(`The risks of ${stack} are unknown (${oneLine(describeError(error))}). ${more}\n`);
   }
+}
+
+/** The codes of the risks that the stack has not accepted. */
+export async function readRiskCodes(
+  client: Pick<Client, "status">,
+  stack: string,
+  io: Pick<CliIo, "signal">,
+): Promise<string[]> {
+  const signal = AbortSignal.any([io.signal, AbortSignal.timeout(RISKS_TIMEOUT_MS)]);
+  const { Risks: risks } = await client.status({ stack, signal });
+  return [...new Set(risks.map(({ Code }) => Code))];
 }

@@ -112,6 +112,8 @@ async function get(
     createConnection: () => socket,
     path: url.pathname + url.search,
     headers: { host: url.host, accept: "*/*", "user-agent": "waggle-check" },
+    // Browsers accept the bare line feeds of CGI scripts too.
+    insecureHTTPParser: true,
     signal,
   });
   // Errors after the response's head also end its body.

@@ -67,8 +67,8 @@ export const KEYS: Readonly<Record<string, Key>> = {
     expected: "a duration such as 45s, up to 10m",
   },
   check: {
-    read: (text) => /^\/(?!\/)[\w.~@:+,;=&?%/-]{0,254}$/.exec(text)?.[0],
-    expected: "a path such as /up",
+    read: (text) => /^(?:false|\/(?!\/)[\w.~@:+,;=&?%/-]{0,254})$/.exec(text)?.[0],
+    expected: "a path such as /up, or `false`",
   },
   sticky: {
     read: (text) => /^(?:cookie|address|true|false)$/.exec(text)?.[0],

@@ -24,6 +24,7 @@ export async function translateRoutes(context: ServiceContext): Promise<Record<s
   const written = service["x-routes"] ?? [];
   const items: readonly unknown[] = Array.isArray(written) ? written : [written];
   const labels: Record<string, string> = {};
+  const unchecked: string[] = [];
   const seen = new Map<string, SourceLocation | undefined>();
   for (const [index, item] of items.entries()) {
     const at = Array.isArray(written) ? report.at("x-routes", index) : report.at("x-routes");
@@ -34,10 +35,15 @@ export async function translateRoutes(context: ServiceContext): Promise<Record<s
       at.refuse(repeated(address, earlier, project.locate(at.path)));
     }
     seen.set(address, project.locate(at.path));
+    if (route.get("check") === "false") {
+      route.delete("check");
+      unchecked.push(address);
+    }
     for (const [key, value] of route) {
       labels[`waggle.route.${index + 1}.${key.replace("_", "-")}`] = value;
     }
   }
+  if (unchecked.length > 0) labels["waggle.unchecked-routes"] = unchecked.join(" ");
   return labels;
 }
 

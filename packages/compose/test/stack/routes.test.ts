@@ -8,6 +8,16 @@ async function labelsOf(keys: string, rest = ""): Promise<string[]> {
     .map(([name, value]) => `${name.slice("waggle.route.".length)}=${value}`);
 }
 
+test("`check: false` becomes a label that nodes do not read as part of a route", async () => {
+  const routes =
+    "{ host: a.test, port: 80, check: false }, { host: b.test, path: /api/, port: 80, check: false }";
+  const { service } = await translate(web(`x-routes: [${routes}]`));
+  const labels = Object.entries(service("web").Labels ?? {}).map((entry) => entry.join("="));
+  expect(labels.filter((label) => label.includes("check"))).toEqual([
+    "waggle.unchecked-routes=a.test/ b.test/api",
+  ]);
+});
+
 test("each route becomes labels", async () => {
   const api =
     "{ host: Bücher.example, path: /api/, port: '4000', protocol: h2c, max_body: 1k, hold: 1m30s, check: /up, tls: false }";

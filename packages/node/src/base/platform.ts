@@ -7,7 +7,7 @@ import type { DockerExecutor, DockerExecutorOptions } from "@waggle/swarm-agent/
 import type { DiskMeter, TcpSocket } from "@waggle/swarm-agent/internal";
 import type { Entropy } from "@waggle/swarm-identity";
 import type { AcmeResponse, AcmeRequest } from "@waggle/swarm-identity/acme";
-import type { NodeDescription } from "@waggle/swarm-state";
+import type { NodeDescription, TaskConnection } from "@waggle/swarm-state";
 import type { Address, Transport } from "@waggle/transport";
 import type { TlsTransport, TlsTransportOptions } from "@waggle/transport/tls";
 import type { Host } from "./addresses.ts";
@@ -147,11 +147,11 @@ export interface HostNetworkPort {
   /** Opens a TCP connection to a task of this node, and closes it. Default: all tasks listen. */
   readonly probeTask?: NetworkPort["probe"];
   /**
-   * Sends a GET to a task of this node, with the headers that a relay would add for `url`. Default:
-   * all tasks respond with 200.
+   * Sends a GET to a task, with the headers that a relay would add for `url`. Default: all tasks
+   * respond with 200.
    */
   readonly askTask?: (
-    address: Address,
+    to: Address | TaskConnection,
     request: {
       readonly url: string;
       readonly isH2c: boolean;

@@ -31,6 +31,7 @@ import { codeOf, messageOf, NodeError } from "../base/errors.ts";
 import type { GossipNetwork } from "../peer/gossip/gossip-network.ts";
 import { hasOtherHolder } from "../protocols/holder/calls.ts";
 import type { Identity, ManagerKeys } from "../base/identity/identity.ts";
+import { pageRequester } from "./page-requests.ts";
 import {
   GOSSIP_SEEDS_MAX,
   LOG_MEMORY_BYTES,
@@ -233,6 +234,7 @@ function settingsOf(
 ): Omit<ManagerOptions, "store" | "raft" | "channels"> {
   const { identity, gossip, platform, logger, availability } = options;
   const { clock, random } = platform;
+  const { askTask } = platform.hostNetwork;
   const { raftId, swarmSecret } = identity.manager;
   return {
     self: { nodeId: identity.nodeId, raftId, address: identity.advertiseAddress },
@@ -249,6 +251,7 @@ function settingsOf(
     sharedSecret: swarmSecret?.toBase64(),
     hasOtherHolder: (...claim) => hasOtherHolder(options, ...claim),
     openData: (node, signal) => connectData(options.network, node, signal),
+    requestPage: askTask && pageRequester(options.network, askTask),
     openVolumes: (node, signal) => connectVolumes(options.network, node, signal),
     leases: { open: connectLeases(options.network), monotonic: clock.awake },
     callWebhook: platform.web && webhookCaller(platform.web),

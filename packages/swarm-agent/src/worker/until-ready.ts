@@ -1,4 +1,4 @@
-import type { Task } from "@waggle/swarm-state";
+import type { Task, TaskReason } from "@waggle/swarm-state";
 import { followsCompose, orAborted, sleep, withScope } from "@waggle/swarm-state/internal";
 import { type AgentClock, monotonicMs } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
@@ -19,7 +19,12 @@ export const READY_CHECK_MS = 100;
 const FAILED_READY_CHECK_MS = 1_000;
 
 /** See `AgentOptions.whyNotReady`. */
-export type NotReady = string | { readonly failure: string };
+export type NotReady = string | Failure;
+
+interface Failure {
+  readonly failure: string;
+  readonly reason?: TaskReason;
+}
 
 interface StartedTask {
   readonly controller: Controller;
@@ -57,7 +62,7 @@ async function poll(
   let pauseMs = READY_CHECK_MS;
   // An error page may differ each time, and each new message is a write of the managers.
   let firstFailure: string | undefined;
-  const failures: string[] = [];
+  const failures: Failure[] = [];
   for (;;) {
     await sleep(clock, pauseMs, signal);
     signal.throwIfAborted();
@@ -76,14 +81,15 @@ async function poll(
       firstFailure ??= text;
       // Each new message restarts the managers' deadline for the task. So only a few are shown,
       // each once.
-      const isNew = !failures.includes(text) && failures.length < SHOWN_FAILURES_MAX;
-      if (isNew && elapsedMs >= startPeriodMs) failures.push(text);
+      const isNew =
+        failures.length < SHOWN_FAILURES_MAX && failures.every(({ failure }) => failure !== text);
+      if (isNew && elapsedMs >= startPeriodMs) failures.push(why);
     }
     const shown = failures.at(-1);
     if (shown === undefined) onProgress?.(firstFailure ?? text);
     else {
       if (!isOfCompose) limitMs = Math.min(limitMs, elapsedMs + FAILING_START_MS_MAX);
-      onProgress?.(shown, "unhealthy-start");
+      onProgress?.(shown.failure, shown.reason ?? "unhealthy-start");
     }
   }
 }

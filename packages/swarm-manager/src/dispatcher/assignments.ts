@@ -1,5 +1,5 @@
 import { dependencyKey } from "@waggle/swarm-state/internal";
-import type { Change, ChangeEvent, View } from "@waggle/swarm-state";
+import type { Change, ChangeEvent, Stack, View } from "@waggle/swarm-state";
 import { addTo, deleteFrom } from "../internal/maps.ts";
 import { type AgentFacts, AssignmentSet } from "./assignment-set.ts";
 import { hasRoutes } from "../rules/routes/sites.ts";
@@ -64,6 +64,19 @@ export class AssignmentSource {
     for (const onChange of changed) onChange();
   }
 
+  /** Tasks that wait for their `workingRoutes` learn when a deployment no longer asks for them. */
+  #noteWorkingRoutes(before: Stack, { deployment, progress }: Stack): void {
+    if (before.deployment.workingRoutes === undefined) return;
+    const isSame =
+      before.deployment.number === deployment.number && deployment.state === "deploying";
+    for (const [at, { serviceId, state }] of progress.entries()) {
+      if (serviceId === undefined || (isSame && before.progress[at]?.state === state)) continue;
+      for (const task of this.#view().tasksOfService(serviceId)) {
+        if (task.runningSinceMs === undefined) this.#byNode.get(task.nodeId)?.noteTask(task);
+      }
+    }
+  }
+
   #note(change: Change): void {
     const { type, object } = change;
     switch (object.kind) {
@@ -78,6 +91,11 @@ export class AssignmentSource {
         if (hasManyReplicas(change.previous) === hasManyReplicas(object)) return;
         for (const task of this.#view().tasksOfService(object.id)) {
           this.#byNode.get(task.nodeId)?.noteTask(task);
+        }
+        return;
+      case "stack":
+        if (change.type === "update" && change.previous?.kind === "stack") {
+          this.#noteWorkingRoutes(change.previous, object);
         }
         return;
       case "node":

@@ -2,6 +2,7 @@ import type { Service, Task, View } from "@waggle/swarm-state";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { isLive, wasAssigned } from "../planner/task-predicates.ts";
 import { newPathsOf } from "../rules/new-paths.ts";
+import { workingRoutesOf } from "../rules/working-routes.ts";
 import { ASSIGNMENTS_PER_MESSAGE_MAX } from "./limits.ts";
 
 /**
@@ -105,6 +106,8 @@ function asAssigned(view: View, stored: Task): Task {
   const newPaths = newPathsOf(view, stored);
   let task = service && hasManyReplicas(service) ? { ...stored, isOneOfMany: true } : stored;
   if (newPaths !== undefined) task = { ...task, newPaths };
+  const workingRoutes = workingRoutesOf(view, stored);
+  if (workingRoutes !== undefined) task = { ...task, workingRoutes };
   // Keep the task running: after a node comes back, its agent must wait for the leader to decide
   // whether to keep the task.
   return task.mayStay === true ? { ...task, desiredState: "running" } : task;
@@ -120,6 +123,7 @@ function isSameAssignment(a: Task, b: Task): boolean {
     a.specVersion === b.specVersion &&
     a.slot === b.slot &&
     a.isOneOfMany === b.isOneOfMany &&
+    deepEqual(a.workingRoutes, b.workingRoutes) &&
     deepEqual(a.spec, b.spec) &&
     deepEqual(a.service, b.service) &&
     deepEqual(a.keptVolumes, b.keptVolumes) &&

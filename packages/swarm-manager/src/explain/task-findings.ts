@@ -4,6 +4,7 @@ import {
   isPaused,
   routeChecksOf,
   startsUnhealthy,
+  startsWithServerErrors,
   taskReasonOf,
   wasInterrupted,
 } from "@waggle/swarm-state/internal";
@@ -179,7 +180,10 @@ function explainNotStarted(
     const isLong = nowMs - atMs > USUAL_WRITER_WAIT_MS;
     return (isLong ? problem : info)("waits-for-old-task", text, { ...parts, details });
   }
-  if (startsUnhealthy(task) && routeChecksOf(task.service).length > 0) {
+  if (
+    startsWithServerErrors(task) ||
+    (startsUnhealthy(task) && routeChecksOf(task.service).length > 0)
+  ) {
     const text = `It has started on ${node.name}, and gets no traffic until it passes its checks.`;
     const details = [message.slice(0, SHOWN_ERROR_CHARS_MAX)];
     const command = `update --health-start-period 2m ${task.service.name}`;

@@ -4,6 +4,7 @@ import type { Clock } from "../clock.ts";
 import type { Logger } from "../logger.ts";
 import type { IssuerPort } from "../ports/issuer.ts";
 import type { OffsitePort } from "../ports/offsite.ts";
+import type { RequestPage } from "../ports/pages.ts";
 import type { LeasePort, OpenData, OpenVolumes } from "../ports/volumes.ts";
 import type { CallWebhook } from "../ports/webhook.ts";
 import { SHOWN_ERROR_CHARS_MAX } from "../rules/limits.ts";
@@ -30,6 +31,7 @@ export interface LeaderContext {
   readonly offsite?: OffsitePort | undefined;
   readonly openVolumes?: OpenVolumes | undefined;
   readonly openData?: OpenData | undefined;
+  readonly requestPage?: RequestPage | undefined;
   readonly leases?: LeasePort | undefined;
 }
 

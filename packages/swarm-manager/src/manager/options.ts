@@ -11,6 +11,7 @@ import type { IssuerPort } from "../ports/issuer.ts";
 import type { OffsitePort } from "../ports/offsite.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";
 import type { RaftPort } from "../ports/raft.ts";
+import type { RequestPage } from "../ports/pages.ts";
 import type { LeasePort, OpenData, OpenVolumes } from "../ports/volumes.ts";
 import type { CallWebhook } from "../ports/webhook.ts";
 import type { NextTime } from "../rules/schedules/occurrences.ts";
@@ -87,6 +88,8 @@ export interface ManagerOptions {
   readonly openVolumes?: OpenVolumes | undefined;
   /** Connects to a node to measure and remove data. Default: no node can be queried. */
   readonly openData?: OpenData | undefined;
+  /** Requests a page from a task. Default: deployments do not look for server errors. */
+  readonly requestPage?: RequestPage | undefined;
   /** Default: no volume fails over by itself. */
   readonly leases?: LeasePort | undefined;
   /** Sends HTTP requests to the alert URLs. Default: this manager sends no alerts. */

@@ -5,7 +5,7 @@ const REASONS_OF_STATES: Partial<Record<TaskState, readonly TaskReason[]>> = {
   pending: ["crowded-out", "insufficient-resources", "no-free-address", "no-suitable-node"],
   preparing: ["waits-for-disk"],
   ready: ["waits-for-writer", "waits-for-disk"],
-  starting: ["unhealthy-start", "waits-for-disk"],
+  starting: ["unhealthy-start", "server-error-start", "unavailable-start", "waits-for-disk"],
   running: ["paused"],
   failed: ["not-started", "non-zero-exit", "interrupted"],
   rejected: ["not-started", "interrupted"],
@@ -30,7 +30,13 @@ export function isPaused(status: TaskStatus): boolean {
  * of its status is then the time at which it became unhealthy.
  */
 export function startsUnhealthy({ status }: Pick<Task, "status">): boolean {
-  return taskReasonOf(status) === "unhealthy-start";
+  return taskReasonOf(status) === "unhealthy-start" || startsWithServerErrors({ status });
+}
+
+/** Whether the task is unhealthy because it answers one of its `workingRoutes` with an error. */
+export function startsWithServerErrors({ status }: Pick<Task, "status">): boolean {
+  const reason = taskReasonOf(status);
+  return reason === "server-error-start" || reason === "unavailable-start";
 }
 
 /** Whether the task has ended because its machine or its Docker Engine has stopped. */

@@ -112,7 +112,7 @@ describe("deploy", { timeout: TIMEOUT_MS }, () => {
   test("two deployments at once take turns", async () => {
     const tokens = ["one", "two"];
     const outputs = await Promise.all(tokens.map((TOKEN) => deploy(["--yes"], { env: { TOKEN } })));
-    for (const output of outputs) expect(output).toMatch(/of notes is deployed\.\nnotes has .*\n$/);
+    for (const output of outputs) expect(output).toMatch(/of notes is deployed\.\n$/);
     expect((await history()).slice(-3)).toMatchObject(
       [5, 6, 7].map((number) => ({ Number: number, State: "deployed" })),
     );

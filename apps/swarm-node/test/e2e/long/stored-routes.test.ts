@@ -50,3 +50,12 @@ test("a stored swarm keeps the options of a route and a pattern of stacks, and e
     .poll(() => networks.list())
     .toMatchObject([{ Name: "ingress", IPAM: { Config: [{ Subnet: "10.0.0.0/16" }] } }]);
 });
+
+test("a stored swarm keeps a deployment that has failed for its server errors", async () => {
+  const swarm = await openStoredSwarm("state-21", ["m1"], () => ["--no-overlay"]);
+  onTestFinished(() => swarm.close());
+  const { stacks } = swarm.nodes[0]!.client;
+  await expect
+    .poll(async () => (await stacks.inspect("shop")).Revision.Failure?.Message)
+    .toContain("GET localhost:8080/ with a server error: status 500");
+});

@@ -1,10 +1,56 @@
 import { type RouteCheck, type RouteSpec, wildcardOf } from "@waggle/swarm-state/internal";
+import type { HostNetworkPort } from "../../base/platform.ts";
+import { ROUTE_CHECK_REDIRECTS_MAX } from "../limits.ts";
+
+type AskTask = NonNullable<HostNetworkPort["askTask"]>;
+
+/** Sends a request to a port of one task. */
+export type AskPort = (
+  port: number,
+  request: Omit<Parameters<AskTask>[1], "signal">,
+) => ReturnType<AskTask>;
+
+/** The last response of a {@link visit}. */
+export interface Visit {
+  readonly status: number;
+  /** Follows the status in a message: where it came from, its text, and why the visit ended. */
+  readonly details: string;
+}
+
+/**
+ * Requests a page like a browser: follows redirects through the routes of the service, and keeps
+ * cookies meanwhile.
+ */
+export async function visit(ask: AskPort, first: RouteCheck): Promise<Visit> {
+  const jar = new Map<string, string>();
+  for (let request = first, redirects = 0; ; redirects++) {
+    const { url, isH2c, port, prefix } = request;
+    const headers = {
+      ...(prefix !== undefined && { "x-forwarded-prefix": prefix }),
+      ...(jar.size > 0 && { cookie: [...jar.values()].join("; ") }),
+    };
+    const response = await ask(port, { url, isH2c, headers });
+    const { status, location, cookies = [], excerpt = "" } = response;
+    const where = url === first.url ? "" : ` at ${new URL(url).pathname}`;
+    const details = `${where}${excerpt && ` (${excerpt})`}`;
+    if (status < 300 || status >= 400 || location === undefined || !URL.canParse(location, url)) {
+      return { status, details };
+    }
+    const next = followRedirect(request, location);
+    if (typeof next === "string") return { status, details: `${details}, a redirect to ${next}` };
+    if (redirects === ROUTE_CHECK_REDIRECTS_MAX) {
+      return { status, details: `${details}, too many redirects` };
+    }
+    for (const cookie of cookies) jar.set(cookie.replace(/=.*/, ""), cookie.replace(/;.*/, ""));
+    request = next;
+  }
+}
 
 /**
  * The request that a task receives when a browser follows its redirect. Returns the origin of the
  * new URL instead if that is another site.
  */
-export function followRedirect(request: RouteCheck, location: string): RouteCheck | string {
+function followRedirect(request: RouteCheck, location: string): RouteCheck | string {
   const { origin, pathname, search } = new URL(request.url);
   const { routes, prefix = "" } = request;
   const next = new URL(location, `${origin}${prefix}${pathname}${search}`);

@@ -8,7 +8,7 @@ import {
   type Task,
   type TaskStatus,
 } from "@waggle/swarm-state";
-import { routeChecksOf, sleep, STACK_LABEL } from "@waggle/swarm-state/internal";
+import { routeChecksOf, routePagesOf, sleep, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { LOOPBACK } from "../../base/addresses.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Conditions } from "../../base/conditions.ts";
@@ -21,7 +21,7 @@ import { untilRequestsEnd } from "./drain.ts";
 import { type Destination, keyOf, type LocalPorts, type PortReservation } from "./local-ports.ts";
 import { PortConditions, RELAY_IS_FULL } from "./port-conditions.ts";
 import { RelayState, type RelayStateOptions } from "./relay-state.ts";
-import { type NotReadyReason, runRouteCheck } from "./route-check.ts";
+import { checkFirstPage, type NotReadyReason, runRouteCheck } from "./route-check.ts";
 import { routeListenerId, routeOfId } from "./sites.ts";
 import type { LocalTask } from "./targets.ts";
 import { type ServiceLocator, numbersOf, portVariables, serviceVariables } from "./variables.ts";
@@ -239,7 +239,7 @@ export class NodeRelay implements TaskRelay {
    * Probes whether a task is ready for its routes. Without this, an update would stop the old task
    * before the new one accepts requests.
    */
-  async whyNotReady({ id, service }: Task): Promise<NotReadyReason | undefined> {
+  async whyNotReady({ id, service, workingRoutes }: Task): Promise<NotReadyReason | undefined> {
     const routed = this.#state?.routedAddressesOf(id) ?? [];
     for (const { port, address } of routed) {
       try {
@@ -251,6 +251,12 @@ export class NodeRelay implements TaskRelay {
     }
     for (const check of routeChecksOf(service)) {
       const why = await runRouteCheck(this.#options, routed, check);
+      if (why !== undefined) return why;
+    }
+    if (workingRoutes === undefined) return undefined;
+    for (const [route, page] of routePagesOf(service)) {
+      if (!workingRoutes.includes(route)) continue;
+      const why = await checkFirstPage(this.#options, routed, page);
       if (why !== undefined) return why;
     }
     return undefined;

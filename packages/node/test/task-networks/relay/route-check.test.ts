@@ -1,13 +1,19 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { createServer as createH2cServer } from "node:http2";
-import { type AddressInfo, createServer as createTcpServer, type Server } from "node:net";
-import { routeChecksOf } from "@waggle/swarm-state/internal";
-import { expect, onTestFinished, test } from "vitest";
+import { type AddressInfo, connect, createServer as createTcpServer, type Server } from "node:net";
+import { pipeline } from "node:stream/promises";
+import { TaskAccessError } from "@waggle/swarm-state";
+import { routeChecksOf, routePagesOf } from "@waggle/swarm-state/internal";
+import { describe, expect, onTestFinished, test } from "vitest";
 import type { Clock } from "../../../src/base/clock.ts";
 import { httpProbe } from "../../../src/system/http-probe.ts";
 import { systemClock } from "../../../src/system/clock.ts";
-import { runRouteCheck } from "../../../src/task-networks/relay/route-check.ts";
+import {
+  checkFirstPage,
+  requestPage,
+  runRouteCheck,
+} from "../../../src/task-networks/relay/route-check.ts";
 
 async function listen(server: Server) {
   await once(server.listen(0, "127.0.0.1"), "listening");
@@ -124,4 +130,93 @@ test.each([
     "80 https://shop.test /stats /a/up",
     expected,
   ]);
+});
+
+function pageOf(keys: Readonly<Record<string, string>> = {}) {
+  const entries = Object.entries({ host: "shop.test", port: "80", ...keys });
+  const labels = Object.fromEntries(entries.map(([key, value]) => [`waggle.route.${key}`, value]));
+  return [...routePagesOf({ name: "web", labels }).values()][0]!;
+}
+
+type Page = ReturnType<typeof pageOf>;
+
+async function askAsNode(server: Server, page: Page, clock = systemClock) {
+  const addresses = [{ port: 80, address: await listen(server) }];
+  return (await checkFirstPage({ askTask: httpProbe, clock }, addresses, page)) ?? "works";
+}
+
+async function askAsLeader(server: Server, page: Page) {
+  const address = await listen(server);
+  const { signal } = new AbortController();
+  return requestPage(
+    (_port, request) => {
+      const socket = connect(address);
+      onTestFinished(() => void socket.destroy());
+      const send = (input: AsyncIterable<Uint8Array>) => pipeline(input, socket);
+      return httpProbe({ output: socket, send }, { ...request, signal });
+    },
+    page,
+    signal,
+  );
+}
+
+describe.each([askAsNode, askAsLeader])("the first page of a route, %o", (ask) => {
+  const error = (text: string, reason = "server-error-start") => ({
+    failure: `answering GET shop.test/ with a server error: status ${text}`,
+    reason,
+  });
+
+  test.each([
+    [200, "", "works"],
+    [401, "", "works"],
+    [404, "", "works"],
+    [302, "/", "works"],
+    [302, "https://other.test/500", "works"],
+    [302, "/500", error("500 at /500 (Oops)")],
+    [500, "", error("500 (Oops)")],
+    [503, "", error("503 (Oops)", "unavailable-start")],
+  ])("status %i with the location %j", async (status, location, result) => {
+    const server = createServer(({ url = "" }, response) =>
+      response.writeHead(Number(url.slice(1)) || status, { location }).end("Oops"),
+    );
+    expect(await ask(server, pageOf())).toEqual(result);
+  });
+
+  test("may end its lines with a line feed, and have large headers", async () => {
+    const response = `HTTP/1.0 500 No\nSet-Cookie: a=${"b".repeat(30_000)}\n\nOops`;
+    const server = createTcpServer((socket) => socket.once("data", () => socket.end(response)));
+    expect(await ask(server, pageOf())).toEqual(error("500 (Oops)"));
+  });
+
+  test.each([
+    [{ path: "/api" }, "https shop.test/api"],
+    [{ path: "/api", "strip-prefix": "true", tls: "false" }, "http shop.test/"],
+    [{ protocol: "h2c", password: "staff", allow: "192.0.2.1" }, "https shop.test/"],
+  ])("is requested as a visitor of %j would", async (keys, expected) => {
+    let seen = "";
+    const create = ("protocol" in keys ? createH2cServer : createServer) as typeof createServer;
+    const server = create(({ url, headers }, response) => {
+      seen = `${String(headers["x-forwarded-proto"])} ${String(headers[":authority"] ?? headers.host)}${url}`;
+      response.write("an endless body");
+    });
+    expect(await ask(server, pageOf(keys))).toBe("works");
+    expect(seen).toBe(expected);
+  });
+});
+
+test("a first page that is slow passes, and a closed connection is no server error", async () => {
+  const clock: Clock = { ...systemClock, setTimer: (_, fire) => systemClock.setTimer(50, fire) };
+  const closing = () => createTcpServer((socket) => socket.destroy());
+  expect(await askAsNode(createServer(), pageOf(), clock)).toBe("works");
+  expect(await askAsNode(closing(), pageOf())).toMatch(/^waiting for the task/);
+  expect(await askAsLeader(closing(), pageOf())).toBe("down");
+  expect(await askAsLeader(closing(), pageOf({ protocol: "h2c" }))).toBe("down");
+});
+
+test.each([
+  ["not-found", "down"],
+  ["unavailable", "unknown"],
+] as const)("a forwarded port that fails with %s is %s", async (code, result) => {
+  const ask = () => Promise.reject(new TaskAccessError(code, "no"));
+  expect(await requestPage(ask, pageOf(), new AbortController().signal)).toBe(result);
 });

@@ -19,7 +19,13 @@ import { undoneJobsOf } from "./data/undone-jobs.ts";
 import { nextRecoveryPointStep } from "./data-steps.ts";
 import { beginDeployment, jobRunsOf, type DeploymentIntent } from "./deployments.ts";
 import { awaitedJobs, cancelJobs, givenUpAtMs } from "./earlier-jobs.ts";
-import { hasFallbackImage, keepImages, type PartialRollback, switchImages } from "./kept-images.ts";
+import {
+  hasFallbackImage,
+  keepImages,
+  type PartialRollback,
+  switchImages,
+  withKeptImageAdvice,
+} from "./kept-images.ts";
 import { FAILED_TASK_KEPT_MS, STEP_CHARACTERS_MAX, STEPS_PER_TRANSACTION_MAX } from "./limits.ts";
 import { unreachableText } from "./lost-runs.ts";
 import { nextSteps, type NextSteps, type DeploymentStep } from "./next-steps.ts";
@@ -30,6 +36,8 @@ import { withErrorContext } from "./proposal.ts";
 import { removableNetworks } from "./remove.ts";
 import { Rollout } from "./rollout.ts";
 import { holdForRoutePorts } from "./route-ports.ts";
+import type { PageRounds } from "./server-errors/page-rounds.ts";
+import { findWorkingRoutes, holdForServerErrors } from "./server-errors/watch-routes.ts";
 import type { DeploymentTimes } from "./service-health.ts";
 import { updateStackService, writeService, type WriteContext } from "./write-service.ts";
 
@@ -38,6 +46,13 @@ const REFUSED_WRITE_RETRY_MS = 5_000;
 
 type EndStep = Extract<DeploymentStep, { type: "end" }>;
 
+interface AdvanceOptions {
+  readonly newId: () => string;
+  readonly graceUntilMs: number;
+  /** Absent if this manager cannot request pages. */
+  readonly rounds?: PageRounds | undefined;
+}
+
 /**
  * Takes the next steps of the stack's deployment, and records them in the same transaction. Returns
  * when to call it again, unless the stack or what belongs to it changes before.
@@ -45,7 +60,7 @@ type EndStep = Extract<DeploymentStep, { type: "end" }>;
 export function advanceDeployment(
   tx: Transaction,
   stack: Stack,
-  { newId, graceUntilMs }: { readonly newId: () => string; readonly graceUntilMs: number },
+  { newId, graceUntilMs, rounds }: AdvanceOptions,
 ): number {
   const rollout = Rollout.of(tx, stack);
   if (cancelJobs(tx, rollout)) {
@@ -74,16 +89,15 @@ export function advanceDeployment(
     return tx.nowMs;
   }
   const next = nextSteps(rollout, times, (name) => hasFallbackImage(rollout, stack, name));
-  const { steps, wakeAtMs } = holdForRoutePorts(
-    tx,
-    stack,
-    times,
-    holdForJobs(rollout, times, next),
-  );
+  const due = holdForRoutePorts(tx, stack, times, holdForJobs(rollout, times, next));
+  const workingRoutes = findWorkingRoutes(rollout, stack, rounds, due);
+  if (workingRoutes === "pending") return Infinity;
+  const { steps, wakeAtMs } = holdForServerErrors(rollout, stack, { ...times, rounds }, due);
   if (steps.length === 0) return wakeAtMs;
   let ending: EndStep | undefined;
   for (const step of nextStepBatch(steps)) ending ??= tryStep(context, step);
-  const advanced = { ...stack, progress: [...rollout.progress.values()] };
+  const deployment = { ...stack.deployment, ...(workingRoutes && { workingRoutes }) };
+  const advanced = { ...stack, deployment, progress: [...rollout.progress.values()] };
   const after = ending ? finishDeployment({ ...context, tx }, advanced, ending) : advanced;
   tx.update(after);
   requestCopiesAfter(tx, stack, after);
@@ -214,9 +228,10 @@ function record(
 function finishDeployment(
   context: WriteContext,
   stack: Stack,
-  { failure, isFinal }: EndStep,
+  { failure: cause, isFinal }: EndStep,
 ): Stack {
   const { tx, rollout } = context;
+  const failure = cause && withKeptImageAdvice(rollout, stack, cause);
   const state = failure === undefined ? "deployed" : "failed";
   const jobsRanIn = failure === undefined ? jobRunsOf(tx, stack) : undefined;
   const ended: Stack = { ...stack, deployment: { ...stack.deployment, state, failure, jobsRanIn } };

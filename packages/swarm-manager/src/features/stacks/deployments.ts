@@ -21,7 +21,17 @@ export function beginDeployment(
   intent: DeploymentIntent,
 ): Pick<Stack, "deployment" | "history" | "progress"> {
   const number = (before.at(-1)?.number ?? 0) + 1;
-  const deployment: Deployment = { ...intent, number, createdAtMs: tx.nowMs, state: "deploying" };
+  // After a deployment that did not complete, the stack is still compared with the release before.
+  const { state, workingRoutes } = before.at(-1) ?? {};
+  const inherits =
+    workingRoutes !== undefined && state !== "deployed" && intent.rollbackTo === undefined;
+  const deployment: Deployment = {
+    ...intent,
+    ...(inherits && { workingRoutes }),
+    number,
+    createdAtMs: tx.nowMs,
+    state: "deploying",
+  };
   const good = lastGoodOf(before);
   const marksLast = stack && isUntouched(stack);
   const history = before

@@ -103,15 +103,20 @@ function isJobIn({ services }: Rollout, name: string): boolean {
   return spec !== undefined && isJob(spec);
 }
 
+/** The deadline of an update whose new task has been unhealthy from its start. */
+export function unhealthyUntilMs(view: View, service: Service, task: Task): number {
+  return unhealthySinceMs(view, service, task) + UNHEALTHY_UPDATE_MS_MAX;
+}
+
 /**
- * The deadline of an update whose new task has been unhealthy from its start. The task first gets
- * the time that earlier tasks of its replica needed for their start.
+ * From when it counts that a new task is unhealthy. It first gets the time that earlier tasks of
+ * its replica needed for their start.
  */
-export function unhealthyUntilMs(view: View, { specVersion }: Service, task: Task): number {
+export function unhealthySinceMs(view: View, { specVersion }: Service, task: Task): number {
   let usualMs = 0;
   for (const { status, runningSinceMs, createdAtMs, ...earlier } of view.tasksOfReplica(task)) {
     const upAtMs = runningSinceMs ?? (status.state === "complete" ? status.appliedAtMs : 0);
     if (earlier.specVersion !== specVersion) usualMs = Math.max(usualMs, upAtMs - createdAtMs);
   }
-  return Math.max(task.status.appliedAtMs, task.createdAtMs + usualMs) + UNHEALTHY_UPDATE_MS_MAX;
+  return Math.max(task.status.appliedAtMs, task.createdAtMs + usualMs);
 }

@@ -1,8 +1,15 @@
 // Chooses the images of stateful services in a rollback. A new version of a database converts its
 // files. The old version then refuses them, or damages them. So an automatic rollback leaves a
-// service with data on the image that it ran on. If such a service fails in any rollback, a further
-// rollback gives it the other image.
-import type { KeptImage, RevisionSpec, Stack, StackService, View } from "@waggle/swarm-state";
+// service with data on the image that it ran on. If it fails on that image too, only the user may
+// try the older one. If it fails on the older one, a further rollback gives it the newer one again.
+import type {
+  DeploymentFailure,
+  KeptImage,
+  RevisionSpec,
+  Stack,
+  StackService,
+  View,
+} from "@waggle/swarm-state";
 import { contentOf, deploymentsOf } from "../../rules/stack-members.ts";
 import { abbreviateList } from "../../rules/format.ts";
 import { changesImageOnData } from "./data/shared-data.ts";
@@ -87,34 +94,42 @@ function lastRunOf(rollout: Rollout, stack: Stack, name: string): ImageChoice | 
   return choice && { ...choice, reason: isStarting ? "starting" : "ran-well" };
 }
 
-/**
- * The next image to try for a service. A service changes its image at most twice: from the kept one
- * to the restored one, and back.
- */
+/** The image that a service had before the rollback, if it may not run on the restored one. */
 function otherChoiceOf(rollout: Rollout, stack: Stack, name: string): ImageChoice | undefined {
-  const { rollbackTo, keptImages, onFailure, data } = stack.deployment;
+  const { rollbackTo, keptImages = [], onFailure, data } = stack.deployment;
   // The newer image would change the restored data again.
   if (data !== undefined) return undefined;
   const current = rollout.services.get(name);
   if (rollbackTo === undefined || onFailure === "stop" || current === undefined) return undefined;
-  const kept = keptImages?.find(({ service }) => service === name);
-  if (kept !== undefined) {
-    const mayTryRestored = kept.reason !== "restored-image-failed" && hasTriedImage(rollout, name);
-    return mayTryRestored ? serviceIn(rollout, stack, name, rollbackTo) : undefined;
-  }
+  if (keptImages.some(({ service }) => service === name)) return undefined;
   const last = serviceIn(rollout, stack, name, rollout.progress.get(name)?.lastRanIn);
   return last && changesImageOnData(rollout.view, last.service.spec, current.spec)
     ? { ...last, reason: "restored-image-failed" }
     : undefined;
 }
 
-/**
- * Whether the service has actually tried its image. A service that only waits for its node would
- * not run on another image either.
- */
-function hasTriedImage(rollout: Rollout, name: string): boolean {
-  const { failures = [], starting = [] } = rollout.taskSummary(name) ?? {};
-  return failures.length + starting.length > 0;
+/** Adds the commands that decide to the failure of a rollback, if a kept image has failed in it. */
+export function withKeptImageAdvice(
+  { progress }: Rollout,
+  { name, deployment, history }: Stack,
+  failure: DeploymentFailure,
+): DeploymentFailure {
+  const { keptImages = [], rollbackTo = 0 } = deployment;
+  const kept = keptImages.find(
+    ({ service, reason }) =>
+      reason !== "restored-image-failed" && progress.get(service)?.state === "failed",
+  );
+  if (kept === undefined) return failure;
+  const command = `swarm-node stack rollback ${name} ${rollbackTo}`;
+  const hasPoint = history.some(({ number, point }) => number > rollbackTo && point?.isTaken);
+  const advice = [
+    `${kept.service} stays on the image of revision ${kept.revision}, which may have converted its data`,
+    ...(hasPoint
+      ? [`To return to the earlier image with the earlier data: \`${command} --with-data\``]
+      : []),
+    `To try the earlier image on the data as they are: \`${command} --accept older-image\``,
+  ];
+  return { ...failure, message: [failure.message, ...advice].join(". ") };
 }
 
 function serviceIn(

@@ -1,6 +1,7 @@
 import { isJob } from "../../control/methods/service.ts";
 import { wasAssigned } from "../../planner/task-predicates.ts";
 import type { Rollout } from "./rollout.ts";
+import { isBlamedForErrors } from "./server-errors/verdict.ts";
 
 /**
  * Whether the service became ready in this deployment. A job or a set-up that has ended does not
@@ -12,7 +13,9 @@ export function ranWell(rollout: Rollout, name: string): boolean {
     return false;
   }
   const summary = rollout.taskSummary(name);
-  return summary !== undefined && summary.wanted > summary.completed;
+  return (
+    summary !== undefined && summary.wanted > summary.completed && !isBlamedForErrors(rollout, name)
+  );
 }
 
 /**
@@ -23,6 +26,7 @@ export function hasStartedNewTasks(rollout: Rollout, name: string): boolean {
   const { state, hasNewTasks } = rollout.progress.get(name) ?? {};
   const summary = rollout.taskSummary(name);
   if (state === "ready" || hasNewTasks !== true || summary === undefined) return false;
+  if (isBlamedForErrors(rollout, name)) return false;
   if (summary.failures.length > 0) return state === "updating" && summary.running.length > 0;
   // A node starts a container a moment before the managers learn of it.
   const released = summary.waiting.filter(

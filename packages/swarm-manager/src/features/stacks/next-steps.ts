@@ -6,14 +6,20 @@ import type {
   StackService,
   Task,
 } from "@waggle/swarm-state";
+import { taskReasonOf } from "@waggle/swarm-state/internal";
 import type { ClusterMember } from "../../planner/clusters/members.ts";
 import { durationText } from "../../rules/format.ts";
 import { awaitedMember, toleratesLostReplicas } from "./cluster-rollout.ts";
 import { Handover, surplusServices } from "./handover.ts";
-import { failureGracePeriodOf } from "./failure-grace-period.ts";
+import { failureGracePeriodOf, unhealthySinceMs } from "./failure-grace-period.ts";
 import { isSkippedByRollback } from "./lost-runs.ts";
 import { outageUntilMs } from "./recovery/outages.ts";
 import type { Rollout } from "./rollout.ts";
+import {
+  hasServerErrors,
+  serverErrorsEndAtMs,
+  startPeriodsEndAtMs,
+} from "./server-errors/verdict.ts";
 import { assessService, type DeploymentTimes } from "./service-health.ts";
 
 /** One thing that a deployment can do now. */
@@ -62,7 +68,9 @@ export function nextSteps(
     const failure = { service: removed.name, message: "it was removed during the deployment" };
     return immediately([{ type: "end", failure, isFinal: true }]);
   }
-  const failed = entries.find(({ name, failure }) => failure && !rollout.isOptional(name));
+  const failed = entries.find(
+    ({ name, failure }) => failure && (!rollout.isOptional(name) || hasServerErrors(rollout, name)),
+  );
   if (failed !== undefined && !rollout.isRollback) {
     return immediately([{ type: "end", failure: failed.failure }]);
   }
@@ -168,6 +176,16 @@ function stepsOfUpdating(
     progress,
     failureGraceMs,
     isUpdate,
+    serverErrorsEndAtMs: (task) =>
+      serverErrorsEndAtMs(rollout, times, {
+        name,
+        // The task's node has waited for its own start period.
+        sinceMs: Math.max(
+          unhealthySinceMs(view, service, task),
+          startPeriodsEndAtMs(rollout, name),
+        ),
+        isUnavailable: taskReasonOf(task.status) === "unavailable-start",
+      }),
   });
   if (verdict.type === "ready") return record(name, { state: "ready" });
   if (verdict.type === "resume") return immediately([{ type: "resume", service }]);

@@ -4,6 +4,7 @@ import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts"
 import { FILE_KINDS, FILE_LABEL, findStack } from "../../rules/stack-members.ts";
 import { advanceDeployment } from "./advance.ts";
 import { continueRemoval, collectStackGarbage } from "./remove.ts";
+import { PageRounds } from "./server-errors/page-rounds.ts";
 
 /**
  * Bounds of the debounce delay before the leader reconciles a changed stack. One pass then handles
@@ -30,7 +31,9 @@ export function createStackReconciler({
   store,
   clock,
   newId,
-}: Pick<LeaderContext, "store" | "clock" | "newId">): LeaderReconciler {
+  requestPage,
+}: Pick<LeaderContext, "store" | "clock" | "newId" | "requestPage">): LeaderReconciler {
+  const rounds = requestPage && new PageRounds(requestPage, clock);
   const leadsSinceMs = clock.now();
   /**
    * The stacks that are being deployed or removed. Only they react to changes of tasks, nodes and
@@ -59,13 +62,14 @@ export function createStackReconciler({
     }
     if (stack?.deployment.state !== "deploying") {
       changing.delete(name);
+      rounds?.forget(name);
       return collectStackGarbage(tx, name);
     }
     changing.add(name);
     // Only a deployment that an earlier leader began has lost time.
     const isInherited = stack.deployment.createdAtMs < leadsSinceMs;
     const graceUntilMs = isInherited ? leadsSinceMs + NEW_LEADER_GRACE_MS : 0;
-    return advanceDeployment(tx, stack, { newId, graceUntilMs });
+    return advanceDeployment(tx, stack, { newId, graceUntilMs, rounds });
   };
 
   return {
@@ -78,6 +82,7 @@ export function createStackReconciler({
         ...FILE_KINDS.flatMap((kind) => [...view.listBy(kind, "label", FILE_LABEL)]),
       ].flatMap((object) => [...stacksOf(object, view)]),
     keysOf: ({ object }, view) => stacksOf(object, view),
+    ...(rounds && { watch: (add) => rounds.watch(add) }),
     spacingMs: () => Math.min(Math.max(idleMs, RECONCILE_SPACING_MS.min), RECONCILE_SPACING_MS.max),
     reconcile(name) {
       const startMs = clock.now();

@@ -1,6 +1,7 @@
 import type {
   RevisionSpec,
   ServiceProgress,
+  ServiceSpec,
   Stack,
   StackDependency,
   StackService,
@@ -135,7 +136,17 @@ export class Rollout {
 
   /** Whether no completed deployment has had the service. */
   isFirstStart(name: string): boolean {
-    return this.#good?.services.some(({ spec }) => spec.name === name) !== true;
+    return this.goodSpecOf(name) === undefined;
+  }
+
+  /** The service in the last completed deployment. */
+  goodSpecOf(name: string): ServiceSpec | undefined {
+    return this.#good?.services.find(({ spec }) => spec.name === name)?.spec;
+  }
+
+  /** Whether it lacks a service of the last completed deployment. */
+  get removesService(): boolean {
+    return this.#good?.services.some(({ spec }) => !this.services.has(spec.name)) === true;
   }
 
   hasNewTasks(name: string): boolean {

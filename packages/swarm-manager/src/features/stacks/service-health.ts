@@ -1,6 +1,6 @@
 import { DEFAULT_UPDATE_CONFIG, hasEnded } from "@waggle/swarm-state";
 import type { Service, ServiceProgress, Task, TaskSpec, View } from "@waggle/swarm-state";
-import { startsUnhealthy } from "@waggle/swarm-state/internal";
+import { startsUnhealthy, startsWithServerErrors } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../../planner/placement.ts";
 import { endedByItself } from "../../planner/restart-policy.ts";
 import { lacksResult, needsCommand } from "../../planner/single-runs.ts";
@@ -13,6 +13,7 @@ import { LOST_TASK_WAIT_MS } from "../../rules/limits.ts";
 import { durationText, errorText, namedNode, namedTask, stopText } from "../../rules/format.ts";
 import { UNPLACED_MS_MAX } from "./limits.ts";
 import { unhealthyUntilMs } from "./failure-grace-period.ts";
+import { serverErrorAdvice } from "./server-errors/pages.ts";
 import { hasReached, progressText, type TaskSummary } from "./task-summary.ts";
 import { lostRunText } from "./lost-runs.ts";
 
@@ -42,6 +43,8 @@ export interface WatchedService extends DeploymentTimes {
   readonly failureGraceMs: number;
   /** Whether a rollback would restore an earlier version of it. */
   readonly isUpdate: boolean;
+  /** When the server errors of a starting task make it fail. */
+  readonly serverErrorsEndAtMs: (task: Task) => number;
 }
 
 export type ServiceHealth =
@@ -154,7 +157,7 @@ interface Deadline {
 
 function firstDeadline(watched: WatchedService): Deadline {
   const { view, service, summary, isUpdate } = watched;
-  const unhealthy = isUpdate ? summary.starting.filter(startsUnhealthy) : [];
+  const unhealthy = summary.starting.filter(isUpdate ? startsUnhealthy : startsWithServerErrors);
   // A global service does without a node that is down or drained.
   const lost = summary.lost.filter(
     (task) => needsCommand(service, task) && (task.slot > 0 || !mustLeaveNode(view, task)),
@@ -181,12 +184,19 @@ function resultDeadline({ view, timeoutMs, graceUntilMs }: WatchedService, task:
   };
 }
 
-function healthDeadline({ view, service, graceUntilMs }: WatchedService, task: Task): Deadline {
+function healthDeadline(watched: WatchedService, task: Task): Deadline {
+  const { view, service, graceUntilMs } = watched;
+  const [atMs, advice] = startsWithServerErrors(task)
+    ? [watched.serverErrorsEndAtMs(task), serverErrorAdvice()]
+    : [
+        unhealthyUntilMs(view, service, task),
+        "If it only starts slowly, raise `healthcheck.start_period`",
+      ];
   return {
-    atMs: Math.max(graceUntilMs, unhealthyUntilMs(view, service, task)),
+    atMs: Math.max(graceUntilMs, atMs),
     verdict: () => {
       const where = `${namedTask(view, task).name} on ${namedNode(view, task.nodeId).name}`;
-      const message = `task ${where} is ${task.status.message}. If it only starts slowly, raise \`healthcheck.start_period\``;
+      const message = `task ${where} is ${task.status.message}. ${advice}`;
       return { type: "failed", message, taskId: task.id };
     },
   };

@@ -135,6 +135,9 @@ function statusOf(
   if (toleratesLostReplicas(rollout, name)) {
     return status("updating", `${text}. Its cluster continues without it`);
   }
+  if (isDeploying && progress.serverError !== undefined) {
+    return status("updating", `is ${progress.serverError}`);
+  }
   if (isDeploying) {
     return {
       ...status(state, text + gracePeriodReason(rollout, deployment, progress)),

@@ -81,10 +81,7 @@ describe("the automatic rollback", () => {
     expect(revision?.spec.secrets).toEqual(run.names("secret"));
   });
 
-  test.each([
-    ["becomes ready", "", ["db:16", "web:1"], "3 deployed as 1"],
-    ["fails", "16", ["db:15", "web:1"], "4 deployed as 1"],
-  ])("waits for a database that still starts, and then %s", async (_fate, breaks, tasks, last) => {
+  async function startRollbackWhileConverting() {
     const { run, db } = await start();
     db.holds = "16";
     await run.submit(stack([database("16"), website("missing")]));
@@ -92,9 +89,24 @@ describe("the automatic rollback", () => {
     await run.pass(10_000);
     expect(run.latest?.keptImages).toMatchObject([{ service: "db", reason: "starting" }]);
     run.changeLeader();
-    Object.assign(db, { holds: "", breaks, format: 15 });
-    expect((await run.finish()).at(-1)).toBe(last);
-    expect(run.running()).toEqual(tasks);
+    return { run, db };
+  }
+
+  test("waits for a database that still starts", async () => {
+    const { run, db } = await startRollbackWhileConverting();
+    db.holds = "";
+    expect(await run.finish()).toEqual(ROLLED_BACK);
+    expect(run.running()).toEqual(["db:16", "web:1"]);
+  });
+
+  test("never tries the old image if that database then fails, and says how to decide", async () => {
+    const { run, db } = await startRollbackWhileConverting();
+    db.breaks = "16";
+    expect(await run.finish()).toEqual(["1 deployed", "2 failed", "3 failed as 1"]);
+    expect(run.created).not.toContain("db:15");
+    const { message } = (await run.failure())!;
+    expect(message).toContain("`swarm-node stack rollback shop 1 --accept older-image`");
+    expect(message).not.toContain("--with-data");
   });
 
   test("returns a failed database to the image of a deployment that was replaced", async () => {

@@ -14,7 +14,7 @@ import type {
 import { toStackService } from "@waggle/swarm-state/internal";
 import { vi } from "vitest";
 import { createStackReconciler } from "../../../src/features/stacks/reconciler.ts";
-import type { DeployRequest, StackSpec } from "../../../src/index.ts";
+import type { DeployRequest, RequestPage, StackSpec } from "../../../src/index.ts";
 import { type RunningReconcilers, startReconcilers } from "../../../src/loop/reconcilers.ts";
 import { StagedSwarm } from "../../explain/staged-swarm.ts";
 import { description } from "../../support/samples.ts";
@@ -94,6 +94,8 @@ export class StagedStack {
   readonly created: string[] = [];
   /** Whether jobs of the version `long` complete. */
   endsLongJobs = false;
+  /** What the tasks answer to the leader. */
+  requestPage: RequestPage = () => Promise.resolve("down");
   readonly #flaky = new Map<string, string>();
   #reconciler: RunningReconcilers | undefined;
   #serial = 0;
@@ -130,7 +132,8 @@ export class StagedStack {
       },
     };
     this.#reconciler?.stop();
-    const context = { store, clock, newId, logger };
+    const requestPage: RequestPage = (...request) => this.requestPage(...request);
+    const context = { store, clock, newId, logger, requestPage };
     this.#reconciler = startReconcilers([createStackReconciler(context)], context);
   }
 

@@ -103,6 +103,11 @@ export interface Deployment {
   /** Host paths at which no node had files. The nodes of the first tasks create them. */
   readonly newPaths?: readonly string[] | undefined;
   /**
+   * The routes, as host name and path, whose page had no server error before the deployment changed
+   * a service. It fails if they have one afterwards. A published port is listed as `:8080`.
+   */
+  readonly workingRoutes?: readonly string[] | undefined;
+  /**
    * Whether it has no recovery point: the user declined one, or an optional one could not be taken.
    */
   readonly skipsPoint?: boolean | undefined;
@@ -155,6 +160,8 @@ export interface ServiceProgress {
    * replica.
    */
   readonly failingSinceMs?: number | undefined;
+  /** What one of its `workingRoutes` answered, although all services were ready. */
+  readonly serverError?: string | undefined;
   readonly failure?: DeploymentFailure | undefined;
 }
 
@@ -211,6 +218,7 @@ export const deploymentSchema: Schema<Deployment> = record<Deployment>({
   timeoutMs: amount,
   isForced: optional(flag),
   newPaths: optional(list(longText, LIST_ITEMS_MAX)),
+  workingRoutes: optional(list(longText, LIST_ITEMS_MAX), { since: 21 }),
   skipsPoint: optional(flag),
   point: optional(
     record<DeploymentPoint>({
@@ -248,6 +256,7 @@ const progressSchema = record<ServiceProgress>({
   hasNewTasks: optional(flag),
   lastRanIn: optional(count),
   failingSinceMs: optional(number()),
+  serverError: optional(longText, { since: 21 }),
   failure,
 });
 

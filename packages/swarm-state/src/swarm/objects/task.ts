@@ -84,6 +84,8 @@ export interface KeptVolume {
  * | `waits-for-writer` | `ready` | an earlier task or container can still write to the task's data |
  * | `waits-for-disk` | `preparing`, `ready`, `starting` | a disk that had data of the task is not mounted on its node |
  * | `unhealthy-start` | `starting` | it has failed all health checks so far, or the check of a route, and gets more time |
+ * | `server-error-start` | `starting` | it answers one of its `workingRoutes` with a server error, and gets more time |
+ * | `unavailable-start` | `starting` | the same with status 502, 503 or 504, which applications also send while they start |
  * | `paused` | `running` | its container was paused in its Docker Engine |
  * | `not-started` | `failed`, `rejected` | its command could not be started |
  * | `non-zero-exit` | `failed` | its command has ended with an exit code other than 0 |
@@ -97,6 +99,8 @@ export type TaskReason =
   | "waits-for-writer"
   | "waits-for-disk"
   | "unhealthy-start"
+  | "server-error-start"
+  | "unavailable-start"
   | "paused"
   | "not-started"
   | "non-zero-exit"
@@ -233,6 +237,11 @@ export interface Task extends ObjectMeta {
    * missing.
    */
   readonly newPaths?: readonly string[] | undefined;
+  /**
+   * Only in assignments: routes that worked before the task's deployment. The task stays `starting`
+   * while it answers one of them with a server error.
+   */
+  readonly workingRoutes?: readonly string[] | undefined;
 }
 
 /**
@@ -339,6 +348,7 @@ export const taskSchema: Schema<Task> = record<Task>({
   keptVolumes: optional(keptVolumes),
   isOneOfMany: optional(flag),
   newPaths: optional(list(longText, LIST_ITEMS_MAX)),
+  workingRoutes: optional(list(longText, LIST_ITEMS_MAX)),
 });
 
 const annotationsBySpec = new WeakMap<Annotations, Annotations>();

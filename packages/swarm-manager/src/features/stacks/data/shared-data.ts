@@ -24,7 +24,7 @@ export function hasSameImage({ task: one }: ServiceSpec, { task: other }: Servic
 }
 
 /** The names of its volumes, and its paths of the host. */
-function writableSourcesOf({ task }: ServiceSpec): string[] {
+export function writableSourcesOf({ task }: ServiceSpec): string[] {
   return (task.container.mounts ?? [])
     .filter(({ readOnly }) => !readOnly)
     .flatMap((mount) => (mount.type === "volume" ? mount.source : dataPathOf(mount)) ?? [])
