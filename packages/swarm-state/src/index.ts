@@ -169,6 +169,7 @@ export type {
   VolumeLeftover,
   VolumeMove,
   VolumeReplica,
+  LastImage,
   VolumeRestore,
 } from "./swarm/objects/volume.ts";
 export type { AdvanceRequest, CopyBarrier } from "./swarm/ports/copy-barriers.ts";

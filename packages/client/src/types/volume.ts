@@ -220,6 +220,8 @@ export interface PinnedVolumeJson {
   readonly Stack?: string | undefined;
   /** The mount path in the container, for a volume or path that belongs to one replica. */
   readonly Target?: string | undefined;
+  /** The registry images with which the services of stacks have last used it, also removed ones. */
+  readonly LastImages?: readonly { readonly Service: string; readonly Image: string }[] | undefined;
   /**
    * True if the volume is not pinned. Without `all`, a list has such a volume only if a node has a
    * standby copy of it.

@@ -6,7 +6,10 @@ import { isFromRegistry, isSameTag, isUploaded } from "./image-names.ts";
 /** What a stack has before a deployment. */
 export interface DeployedImages {
   readonly services: readonly ServiceSpecJson[];
-  readonly volumes: readonly Pick<PinnedVolumeJson, "Name" | "Services" | "Target">[];
+  readonly volumes: readonly Pick<
+    PinnedVolumeJson,
+    "Name" | "Node" | "Services" | "Target" | "LastImages"
+  >[];
 }
 
 /** A service of the project, or one of its `pre_start` steps, with the tag that it names. */
@@ -38,7 +41,8 @@ export function chooseForTag(
   const current = own ?? imagesOf(deployed.services).find(isFromRegistry);
   if (asksForNewest(user)) return { current, intent: "pull" };
   const sharers = users.filter(({ image }) => isSameTag(image, user.image));
-  const ownsData = (each: TagUser): boolean => hasData(deployed, each.spec);
+  const ownsData = (each: TagUser): boolean =>
+    hasData(deployed, each.spec) || lastImageOf(deployed, each) !== undefined;
   // A job, or a service without data, is often a tool of the database, and needs the same version.
   if (!ownsData(user) || isJob(user)) {
     const leaders = sharers.filter((each) => ownsData(each) && !isJob(each));
@@ -75,13 +79,32 @@ export function refreshes(pullPolicy: string | undefined): boolean {
 }
 
 /** The tag's image in the user's service, or in the one whose data it takes over. */
-function ownImageOf({ services }: DeployedImages, { spec, image }: TagUser): string | undefined {
+function ownImageOf(deployed: DeployedImages, user: TagUser): string | undefined {
+  const [{ services }, { spec, image }] = [deployed, user];
   const sources = new Set(dataMountsOf(spec).flatMap(({ Source }) => Source ?? []));
   const sharesData = (other: ServiceSpecJson): boolean =>
     dataMountsOf(other).some(({ Source = "" }) => sources.has(Source));
-  return [...services.filter(({ Name }) => Name === spec.Name), ...services.filter(sharesData)]
-    .map((service) => imageUnderTag(service, image))
-    .find((each) => each !== undefined);
+  const imageOf = (service: ServiceSpecJson) => imageUnderTag(service, image) ?? [];
+  const [own] = services.filter(({ Name }) => Name === spec.Name).flatMap(imageOf);
+  return own ?? lastImageOf(deployed, user) ?? services.filter(sharesData).flatMap(imageOf)[0];
+}
+
+/** For a service that is not deployed: the tag's image that has written the data which it gets. */
+function lastImageOf(
+  { services, volumes }: DeployedImages,
+  { spec, image }: TagUser,
+): string | undefined {
+  if (services.some(({ Name }) => Name === spec.Name)) return undefined;
+  const sources = dataMountsOf(spec).map(({ Source }) => Source);
+  return volumes
+    .filter(({ Node }) => Node !== undefined)
+    .flatMap(({ Name, Target, LastImages = [] }) => {
+      // The pin of a host path is called `SERVICE.SLOT:PATH`.
+      const isMounted = sources.includes(Name.replace(/^[^:]*:/, ""));
+      const isOwn = (service: string): boolean => Target !== undefined && service === spec.Name;
+      return LastImages.filter(({ Service }) => isMounted || isOwn(Service));
+    })
+    .find(({ Image }) => isSameTag(Image, image))?.Image;
 }
 
 /** The image of a deployed service, if the file has named it by this tag. */

@@ -158,6 +158,20 @@ describe("after a tag has moved", () => {
     expect(await world.deploy({ store: { ...DB, image: "a.test/db:3" } })).toBe("store=3");
   });
 
+  test.each([
+    [{ Name: "shop_rows" }, { store: DB }, "store=1"],
+    [{ Name: "f00d", Target: "/data" }, { db: TOOL, shell: TOOL }, "db=1 shell=1"],
+    [{ Name: "shop_db.1:/srv/db" }, { store: { ...TOOL, volumes: ["/srv/db:/data"] } }, "store=1"],
+    [{ Name: "shop_other" }, { db: DB }, "db=2"],
+    [{ Name: "shop_rows", Node: undefined }, { db: DB }, "db=2"],
+  ])("the volume %j of a removed stack makes %j run %s", async (volume, services, versions) => {
+    const world = await createWorld();
+    const LastImages = [{ Service: "shop_db", Image: `a.test/db@sha256:${"1".repeat(64)}` }];
+    const volumes = [{ Node: {}, Services: [], LastImages, ...volume }];
+    Object.assign(world, { registry: 2, volumes });
+    expect(await world.deploy(services)).toBe(versions);
+  });
+
   test("a one-off command gets the image of the database", async () => {
     const world = await createWorld();
     await world.deploy({ db: DB });

@@ -230,6 +230,15 @@ test("the role deploy looks up images with the Engine, but reaches no other path
   expect(users.docker.heard).toEqual(["GET /distribution/a.test:5000/db:17/json "]);
 });
 
+test("the role deploy learns that a registry has no address, but not from which resolver", async () => {
+  const { answer } = users.docker;
+  const message = "dial tcp: lookup a.test on 192.0.2.1:53: server misbehaving";
+  users.docker.answer = (_, response) => response.writeHead(500).end(JSON.stringify({ message }));
+  const { json } = await users.call("deploy", "GET /distribution/a.test/db/json");
+  users.docker.answer = answer;
+  expect(json).toEqual({ message: "the lookup in the registry failed with no such host" });
+});
+
 test("a command belongs to its user, and is not privileged", async () => {
   const create = (Privileged: boolean) =>
     users.call("deploy", "POST /containers/shop_web.1/exec", { Cmd: ["sh"], Privileged });

@@ -28,7 +28,7 @@ export async function writeVolumes(
     const { volume, services, group, clusterVolumes, copies = [], silentNodeIds } = view;
     const { standby, otherStores, isUnpinned, waiting = [] } = view;
     const { name, nodeId, sinceMs, isCreated, formerNodeIds = [], move } = volume;
-    const { failure, owner, replica } = volume;
+    const { failure, owner, replica, lastImages } = volume;
     const block = blockOf(volume);
     return {
       Name: name,
@@ -43,6 +43,7 @@ export async function writeVolumes(
       New: (nodeId !== "" && !isCreated) || undefined,
       Stack: owner === "" ? undefined : owner,
       Target: replica && escapeControls(replica.target),
+      LastImages: lastImages?.map(({ service, image }) => ({ Service: service, Image: image })),
       Unpinned: isUnpinned,
       Standby: standby && writeStandby(standby, volume, nodeOf),
       OtherStores: otherStores?.map((store) => ({

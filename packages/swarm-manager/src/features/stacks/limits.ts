@@ -93,3 +93,6 @@ export const OPTIONAL_POINT_PROBLEM_MS_MAX = 15_000;
  * counted.
  */
 export const NAMED_VALUES_MAX = 20;
+
+/** The most services whose last image one volume records. */
+export const LAST_IMAGES_MAX = 8;

@@ -3,6 +3,7 @@ import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
 import { FILE_KINDS, FILE_LABEL, findStack } from "../../rules/stack-members.ts";
 import { advanceDeployment } from "./advance.ts";
+import { recordLastImages } from "./data/last-images.ts";
 import { continueRemoval, collectStackGarbage } from "./remove.ts";
 import { PageRounds } from "./server-errors/page-rounds.ts";
 
@@ -56,6 +57,8 @@ export function createStackReconciler({
 
   const write = (tx: Transaction, name: string): number => {
     const stack = findStack(tx, name);
+    const isSettled = stack !== undefined && stack.deployment.state !== "deploying";
+    if (isSettled && recordLastImages(tx, stack)) return tx.nowMs;
     if (stack?.isRemoving === true) {
       changing.add(name);
       return continueRemoval(tx, stack);

@@ -1,4 +1,4 @@
-import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
+import { DEFAULT_UPDATE_CONFIG, volumeNamed } from "@waggle/swarm-state";
 import { STACK_LABEL } from "@waggle/swarm-state/internal";
 import { beforeEach, describe, expect, test } from "vitest";
 import { idOf } from "../../support/samples.ts";
@@ -16,6 +16,24 @@ beforeEach(async () => {
 /** Makes the node the worst choice for a new task. */
 const crowd = (node: string) =>
   staged.swarm.deploy(app("crowd", "1", [], { ...replicas(5), ...on(node) }).spec);
+
+test("data remember the registry's image that has used them last, beyond their stack", async () => {
+  const imageOf = (digit: string) => `redis@sha256:${digit.repeat(64)}`;
+  const db = (name: string, digit: string) =>
+    stack([
+      app(name, "1", [named("rows")], { image: imageOf(digit) }),
+      app("cache", "1", [], { image: imageOf("9") }),
+    ]);
+  const lastImages = (name: string) => volumeNamed(staged.swarm.store.view(), name)?.lastImages;
+  await staged.deploy(db("db", "1"));
+  await staged.deploy(db("db", "2"));
+  await staged.swarm.api.removeStack({ name: "shop" });
+  await staged.pass(120_000);
+  expect(lastImages("rows")).toEqual([{ service: "db", image: imageOf("2") }]);
+  expect(lastImages("cache.1.data")).toEqual([{ service: "cache", image: imageOf("9") }]);
+  await staged.deploy(db("store", "3"));
+  expect(lastImages("rows")).toEqual([{ service: "store", image: imageOf("3") }]);
+});
 
 describe("a VOLUME of the image", () => {
   const update = { ...DEFAULT_UPDATE_CONFIG, order: "start-first" } as const;

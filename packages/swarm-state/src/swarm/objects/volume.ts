@@ -96,6 +96,12 @@ export interface VolumeReplica {
   readonly target: string;
 }
 
+/** The image, with the digest of its registry, with which a service has last used a volume. */
+export interface LastImage {
+  readonly service: string;
+  readonly image: string;
+}
+
 /** One node's copy of a volume. A field is absent if the node cannot determine it. */
 export interface CopyInventoryEntry {
   readonly nodeId: string;
@@ -163,6 +169,8 @@ export interface Volume extends ObjectWithoutSpec {
   readonly restoredFrom?: DataOrigin | undefined;
   /** Data that recent restores have set aside, oldest first. Users may have deleted it. */
   readonly asides?: readonly SetAsideData[] | undefined;
+  /** A service that is deployed again gets the image that has written its data. */
+  readonly lastImages?: readonly LastImage[] | undefined;
 }
 
 const leftoverSchema = record<VolumeLeftover>({
@@ -233,6 +241,10 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
   standby: optional(standbySchema),
   restoredFrom: optional(dataOriginSchema),
   asides: optional(list(setAsideDataSchema, LIST_ITEMS_MAX)),
+  lastImages: optional(
+    list(record<LastImage>({ service: shortText, image: shortText }), LIST_ITEMS_MAX),
+    { since: 21 },
+  ),
 });
 
 const FNV_OFFSET = 0x6c62272e07bb014262b821756295c58dn;
