@@ -10,6 +10,9 @@ const REFUSAL_TEXTS: readonly (readonly [text: RegExp, reason: ClientErrorReason
   [/^rpc error: code = DeadlineExceeded /, "unknown-outcome"],
   [/^No such container: \S+$/, "no-such-container"],
   [/not a directory/, "not-a-directory"],
+  // The name of a proxy says nothing about the registry.
+  [/^(?!.*proxyconnect).*(?:dial tcp: lookup |network is unreachable)/s, "no-route"],
+  [/^no route leads to the registry$/, "no-route"],
 ];
 
 /** Derives the reason code for an error response that has none. */

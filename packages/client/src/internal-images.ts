@@ -41,17 +41,6 @@ export function imageOfService(
   return `waggle.invalid/${given ?? name.toLowerCase()}${digest}`;
 }
 
-/**
- * Why a Docker Engine has found no way to a registry, if its error says so. The result has no name
- * or address, and is such an error itself.
- */
-export function noRouteReasonOf(error: string): string | undefined {
-  // The proxy's name says nothing about the registry.
-  if (error.includes("proxyconnect")) return undefined;
-  if (/\bdial tcp: lookup |no such host/.test(error)) return "no such host";
-  return error.includes("network is unreachable") ? "network is unreachable" : undefined;
-}
-
 /** The size of an image or a volume: `12 kB`, `41.5 MB`, `1.2 GB` */
 export function sizeText(bytes: number): string {
   if (bytes < 1e6) return `${Math.ceil(bytes / 1e3)} kB`;

@@ -2,6 +2,7 @@
  * For the other packages of Waggle only. Any release may change it.
  * @packageDocumentation
  */
+export { inferDockerReason } from "./docker-reasons.ts";
 export { sleep, systemClock } from "./clock.ts";
 export {
   isTlsUrl,

@@ -58,8 +58,8 @@ interface Deployed extends DeployedResources {
 }
 
 /**
- * Fetches the stack's deployed services, without one-off commands, and the volumes. Those are included even if the stack was
- * removed.
+ * Fetches the stack's deployed services, without one-off commands, and the volumes. Those are
+ * included even if the stack was removed.
  */
 export async function readDeployed({ client, stack }: Deployment): Promise<Deployed> {
   const services = (await listStackServices(client, stack)).filter((each) => !isOneOff(each));

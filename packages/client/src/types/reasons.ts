@@ -10,6 +10,7 @@
  * | `unknown-outcome` | the leader was lost during the call |
  * | `no-such-container` | no task or container has this name |
  * | `not-a-directory` | an archive should be unpacked into something that is not a folder |
+ * | `no-route` | a Docker Engine cannot resolve a registry's name, or has no network that leads there |
  * | `disk-full` | a node has no disk space for the copy of a volume |
  * | `cannot-copy-changes` | a node lacks what it needs to copy the changes of a volume |
  * | `pause-too-short` | the changed files of a volume could not be read in the allowed pause |
@@ -23,6 +24,7 @@ export type ClientErrorReason =
   | "unknown-outcome"
   | "no-such-container"
   | "not-a-directory"
+  | "no-route"
   | "disk-full"
   | "cannot-copy-changes"
   | "pause-too-short"

@@ -1,6 +1,5 @@
-import { type Client, isClientError } from "@waggle/client";
+import { type Client, type ClientError, isClientError } from "@waggle/client";
 import { messageOf, sleep, systemClock } from "@waggle/client/internal";
-import { noRouteReasonOf } from "@waggle/client/internal/images";
 import { isDigest } from "../artifacts/names.ts";
 import type { Platform, ShipContext } from "../artifacts/ship-context.ts";
 import type { Deployment } from "../deployment.ts";
@@ -69,15 +68,14 @@ export async function queryRegistry(
       throw error;
     }
     if (error.code === "timeout") return TIMED_OUT;
-    const why = messageOf(error);
-    return { failure: failureOf(error.status, why), why };
+    return { failure: failureOf(error), why: messageOf(error) };
   }
 }
 
-function failureOf(status: number, message: string): FailedLookup["failure"] {
+function failureOf({ status, reason }: ClientError): FailedLookup["failure"] {
   if (status === 400 || status === 404) return "absent";
   if (status === 401 || status === 403) return "denied";
-  return noRouteReasonOf(message) === undefined ? "away" : "no-route";
+  return reason === "no-route" ? "no-route" : "away";
 }
 
 /**

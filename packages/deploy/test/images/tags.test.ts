@@ -2,6 +2,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Clock, ClientError, type StackSpecJson } from "@waggle/client";
+import { inferDockerReason } from "@waggle/client/internal";
 import { loadProject } from "@waggle/compose";
 import { translateProject } from "@waggle/compose/stack";
 import { describe, expect, test } from "vitest";
@@ -14,7 +15,8 @@ import { shipSources } from "../../src/ship.ts";
 import { createManager, folderWith } from "../shipping.ts";
 import { startEngine } from "./engine.ts";
 
-const refusal = (status: number, text = "no") => new ClientError("refused", text, { status });
+const refusal = (status: number, text = "no") =>
+  new ClientError("refused", text, { status, reason: inferDockerReason(text) });
 const SLOW = new ClientError("timeout", "timed out");
 const REFUSED = refusal(500, "dial tcp 192.0.2.1:443: connect: connection refused");
 const OFFLINE = refusal(500, "dial tcp: lookup a.test on 192.0.2.1:53: server misbehaving");

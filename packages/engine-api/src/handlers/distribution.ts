@@ -1,5 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import { noRouteReasonOf } from "@waggle/client/internal/images";
+import { inferDockerReason } from "@waggle/client/internal";
 import { executorFor } from "@waggle/swarm-state/internal";
 import { queryEngine, readResponseText } from "../engine/query-engine.ts";
 import { forwardToEngine } from "../engine/forward.ts";
@@ -26,8 +26,9 @@ async function inspect(exchange: Exchange): Promise<Reply> {
   if (executorFor(image) === "process") return withoutDigest();
   if (ports.engine?.() === undefined) return inspectForUser(exchange, image);
   // `deploy` must tell a registry that is away from one that lacks the image.
-  if (exchange.query.has("failures") || !(await isOnlyHere(ports, image)))
+  if (exchange.query.has("failures") || !(await isOnlyHere(ports, image))) {
     return forwardToEngine(exchange);
+  }
   const path = request.url ?? "";
   const answer = await queryEngine(ports, { path, headers: requestHeaders(request) });
   return answer === undefined ? withoutDigest() : json(JSON.parse(answer.text));
@@ -49,8 +50,10 @@ async function inspectForUser(exchange: Exchange, image: string): Promise<Reply>
 /** Hides the Engine's error messages, which can name its proxy or quote another server. */
 async function* withoutErrorText(answer: IncomingMessage): AsyncGenerator<string> {
   const text = await readResponseText(answer.setEncoding("utf8"));
-  const reason = noRouteReasonOf(text) ?? `status ${answer.statusCode}`;
-  const message = `the lookup in the registry failed with ${reason}`;
+  const message =
+    inferDockerReason(text) === "no-route"
+      ? "no route leads to the registry"
+      : `the lookup in the registry failed with status ${answer.statusCode}`;
   yield answer.statusCode === 200 ? text : JSON.stringify({ message });
 }
 

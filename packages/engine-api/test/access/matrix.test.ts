@@ -236,7 +236,7 @@ test("the role deploy learns that a registry has no address, but not from which 
   users.docker.answer = (_, response) => response.writeHead(500).end(JSON.stringify({ message }));
   const { json } = await users.call("deploy", "GET /distribution/a.test/db/json");
   users.docker.answer = answer;
-  expect(json).toEqual({ message: "the lookup in the registry failed with no such host" });
+  expect(json).toEqual({ message: "no route leads to the registry" });
 });
 
 test("a command belongs to its user, and is not privileged", async () => {
