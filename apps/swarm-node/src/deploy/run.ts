@@ -93,8 +93,9 @@ export async function runDeploy(
     deployProject(client, project, deployOptions(emit)),
   );
   await printResult({ ...io, client, emit: createProgressPrinter(name, io) }, result, flags);
-  if (result.revision !== undefined && !flags.detach)
+  if (result.revision !== undefined && !flags.detach) {
     await printRiskSummary(client, name, io, earlierRisks);
+  }
 }
 
 export async function runRollback(

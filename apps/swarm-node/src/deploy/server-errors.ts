@@ -10,8 +10,8 @@ import { type AddressResult, isServerError } from "./addresses.ts";
 const PAGE_LOG_LINES = 15;
 
 /**
- * Reports the server errors that have failed no deployment, such as those of a first release. Some applications name the cause only on their page, and others only
- * in their output.
+ * Reports the server errors that have failed no deployment, such as those of a first release.
+ * Some applications name the cause only on their page, and others only in their output.
  */
 export async function describeServerErrors(
   client: Client,

@@ -8,7 +8,7 @@ const RISKS_TIMEOUT_MS = 10_000;
 /**
  * Prints one line to standard error if the stack has risks that it has not accepted. Never rejects,
  * because the command that calls it has done its work.
- * @param known - The codes of risks that were named before. If there is no other, it prints nothing.
+ * @param known - The codes of earlier risks. If there is no other, it prints nothing.
  */
 export async function printRiskSummary(
   client: Pick<Client, "status">,

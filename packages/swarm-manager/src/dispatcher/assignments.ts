@@ -1,5 +1,6 @@
-import { dependencyKey } from "@waggle/swarm-state/internal";
-import type { Change, ChangeEvent, Stack, View } from "@waggle/swarm-state";
+import { dependencyKey, STACK_LABEL } from "@waggle/swarm-state/internal";
+import { hasEnded } from "@waggle/swarm-state";
+import type { Change, ChangeEvent, Stack, Task, View } from "@waggle/swarm-state";
 import { addTo, deleteFrom } from "../internal/maps.ts";
 import { type AgentFacts, AssignmentSet } from "./assignment-set.ts";
 import { hasRoutes } from "../rules/routes/sites.ts";
@@ -66,14 +67,19 @@ export class AssignmentSource {
 
   /** Tasks that wait for their `workingRoutes` learn when a deployment no longer asks for them. */
   #noteWorkingRoutes(before: Stack, { deployment, progress }: Stack): void {
-    if (before.deployment.workingRoutes === undefined) return;
+    const recent = [before.deployment, before.history.at(-1)];
+    if (recent.every((each) => each?.workingRoutes === undefined)) return;
     const isSame =
       before.deployment.number === deployment.number && deployment.state === "deploying";
     for (const [at, { serviceId, state }] of progress.entries()) {
       if (serviceId === undefined || (isSame && before.progress[at]?.state === state)) continue;
-      for (const task of this.#view().tasksOfService(serviceId)) {
-        if (task.runningSinceMs === undefined) this.#byNode.get(task.nodeId)?.noteTask(task);
-      }
+      this.#noteNewTasks(this.#view().tasksOfService(serviceId));
+    }
+  }
+
+  #noteNewTasks(tasks: Iterable<Task>): void {
+    for (const task of tasks) {
+      if (task.runningSinceMs === undefined) this.#byNode.get(task.nodeId)?.noteTask(task);
     }
   }
 
@@ -84,6 +90,10 @@ export class AssignmentSource {
         const set = this.#byNode.get(object.nodeId);
         if (type === "delete") set?.noteTaskRemoval(object.id);
         else set?.noteTask(object);
+        // A task that is held back for its `workingRoutes` must replace one that has crashed.
+        if (type === "update" && hasEnded(object) && STACK_LABEL in object.service.labels) {
+          this.#noteNewTasks(this.#view().tasksOfReplica(object));
+        }
         return;
       }
       case "service":

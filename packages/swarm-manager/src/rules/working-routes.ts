@@ -1,4 +1,4 @@
-import type { Task, View } from "@waggle/swarm-state";
+import type { Service, Stack, Task, View } from "@waggle/swarm-state";
 import { routePagesOf, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { findStack } from "./stack-members.ts";
 
@@ -8,20 +8,33 @@ import { findStack } from "./stack-members.ts";
  */
 export function workingRoutesOf(view: View, task: Task): string[] | undefined {
   const name = task.service.labels[STACK_LABEL];
-  const stack = name === undefined ? undefined : findStack(view, name);
-  const { workingRoutes, state } = stack?.deployment ?? {};
-  if (stack === undefined || workingRoutes === undefined || state === "deployed") return undefined;
+  if (name === undefined || task.runningSinceMs !== undefined) return undefined;
+  const stack = findStack(view, name);
   const service = view.get("service", task.serviceId);
-  if (service?.specVersion !== task.specVersion || task.runningSinceMs !== undefined) {
-    return undefined;
-  }
+  if (stack === undefined || service === undefined) return undefined;
+  const watched = watchedFor(view, stack, service, task);
+  if (watched === undefined) return undefined;
   const pages = routePagesOf(service.spec);
-  const routes = workingRoutes.filter((route) => pages.has(route));
-  if (routes.length === 0) return undefined;
-  const progress = stack.progress.find(({ serviceId }) => serviceId === service.id);
+  const routes = watched.filter((route) => pages.has(route));
+  return routes.length === 0 ? undefined : routes;
+}
+
+function watchedFor(
+  view: View,
+  { deployment, history, progress }: Stack,
+  service: Service,
+  task: Task,
+): readonly string[] | undefined {
+  const isRollback = deployment.rollbackTo !== undefined;
+  const { workingRoutes } = (isRollback ? history.at(-1) : deployment) ?? {};
+  if (workingRoutes === undefined || deployment.state === "deployed") return undefined;
+  const { state, hasNewTasks } = progress.find(({ serviceId }) => serviceId === service.id) ?? {};
+  const isWritten = state !== "waiting" && task.specVersion === service.specVersion;
+  // A rollback holds back none of its own tasks, only those that it has yet to stop.
+  if (isRollback && isWritten) return undefined;
   const isAwaited =
-    state === "deploying" && progress?.state === "updating" && progress.hasNewTasks === true;
-  return isAwaited || hasRunningPredecessor(view, task) ? routes : undefined;
+    deployment.state === "deploying" && state === "updating" && isWritten && hasNewTasks === true;
+  return isAwaited || hasRunningPredecessor(view, task) ? workingRoutes : undefined;
 }
 
 function hasRunningPredecessor(view: View, task: Task): boolean {

@@ -28,13 +28,13 @@ export const FAILING_DEPENDENT_MS_MAX = 60_000;
 /** An update has failed if a new task is unhealthy for this long before its first passed check. */
 export const UNHEALTHY_UPDATE_MS_MAX = 30_000;
 
-/** A deployment has failed if a route that worked before answers with a server error for this long. */
+/** A deployment has failed if a route that worked before has a server error for this long. */
 export const SERVER_ERROR_MS_MAX = 60_000;
 
 /** The same for status 502, 503 and 504, which applications also send while they start. */
 export const UNAVAILABLE_MS_MAX = 90_000;
 
-/** Routes and ports of one service that a deployment watches for server errors. Further ones are not. */
+/** Routes and ports of one service that a deployment watches for server errors. */
 export const WATCHED_ROUTES_MAX = 6;
 
 /**

@@ -1,8 +1,9 @@
 import type { Mount, Task } from "@waggle/swarm-state";
 import { clusterOf, type PageResult } from "@waggle/swarm-state/internal";
 import { describe, expect, test } from "vitest";
-import { NodeTasks } from "../../../src/dispatcher/node-tasks.ts";
+import { AssignmentSource } from "../../../src/dispatcher/assignments.ts";
 import { workingRoutesOf } from "../../../src/rules/working-routes.ts";
+import { follow, ModelAgent } from "../../support/model-agent.ts";
 import { idOf } from "../../support/samples.ts";
 import { routeLabels, serving } from "../routes/support.ts";
 import { StagedData } from "./staged-data.ts";
@@ -176,24 +177,46 @@ describe("nothing is held back", () => {
   });
 });
 
-test("without a rollback, the old task serves until the user accepts the errors", async () => {
-  const { run, pass } = await start();
-  const view = () => run.swarm.store.view();
-  await run.deploy(stack([web("200")]));
-  await run.deploy(stack([web("500")]), { onFailure: "stop" });
-  await run.deploy(stack([web("500"), service("other")]), { onFailure: "stop" });
-  await pass(20);
-  expect(run.running()).toEqual(["other:1", "web:200"]);
-  const held = [...view().list("task")].find((task) => versionOf(task) === 500)!;
-  const agent = new NodeTasks(view);
-  expect(agent.restart([held], new Set())).toMatchObject([
-    { workingRoutes: ["shop.example.com/"] },
-  ]);
+describe("without a rollback, the old task serves", () => {
+  /** `heldRoutes` is what the agent of the broken task was last told. */
+  async function startFailed() {
+    const { run, pass } = await start();
+    const { store } = run.swarm;
+    await run.deploy(stack([web("200")]));
+    await run.deploy(stack([web("500")]), { onFailure: "stop" });
+    await run.deploy(stack([web("500"), service("other")]), { onFailure: "stop" });
+    await pass(20);
+    expect(run.running()).toEqual(["other:1", "web:200"]);
+    const held = [...store.view().list("task")].find((task) => versionOf(task) === 500)!;
+    const source = new AssignmentSource(() => store.view());
+    follow(store, source);
+    const agent = new ModelAgent(source, held.nodeId);
+    const sent: Task[] = [];
+    const heldRoutes = () => {
+      sent.push(...agent.read().flatMap(({ tasks }) => tasks));
+      return sent.findLast(({ id }) => id === held.id)?.workingRoutes;
+    };
+    expect(heldRoutes()).toEqual(["shop.example.com/"]);
+    // From now on, only the managers can end the wait.
+    const { behaviour } = run.swarm;
+    run.swarm.behaviour = (task) => (task.id === held.id ? undefined : behaviour(task));
+    return { run, heldRoutes };
+  }
 
-  const labels = { ...routeLabels({}), "waggle.unchecked-routes": "shop.example.com/" };
-  await run.deploy(stack([web("500", { labels })]));
-  expect(agent.note(held)).toBe(true);
-  expect(run.running()).toEqual(["web:500"]);
+  test("until the user accepts the errors", async () => {
+    const { run, heldRoutes } = await startFailed();
+    const labels = { ...routeLabels({}), "waggle.unchecked-routes": "shop.example.com/" };
+    await run.submit(stack([web("500", { labels })]));
+    await run.pass(2_000);
+    expect(heldRoutes()).toBeUndefined();
+  });
+
+  test("until it crashes", async () => {
+    const { run, heldRoutes } = await startFailed();
+    run.swarm.behaviour = (task) => (versionOf(task) === 200 ? { state: "failed" } : undefined);
+    await run.pass(2_000);
+    expect(heldRoutes()).toBeUndefined();
+  });
 });
 
 describe("a broken service behind the route", () => {
@@ -280,3 +303,12 @@ test.each([
     expect(await run.deploy(stack([web(status)]))).toEqual(history);
   },
 );
+
+test("a broken task gets no traffic while the rollback waits for a dependency", async () => {
+  const { run, site } = await start();
+  const release = (db: string, status: string) =>
+    stack([service("db", db), web(status, after("db", "healthy"))]);
+  await run.deploy(release("1", "200"));
+  expect(await run.deploy(release("2", "500"))).toEqual(ROLLED_BACK);
+  expect([...site.served]).toEqual([200]);
+});
