@@ -40,10 +40,27 @@ export function unplacedOf({ view }: Site, role: Role): number {
   ).length;
 }
 
-/** Whether a program with limited restarts has lost a database that answered others. */
-export function hasGivenUpAlone({ application, settings }: Site, role: Role): boolean {
-  const policy = POLICIES[settings[role]!.restart];
-  return application.cutOff.has(role) && (policy.condition === "none" || "maxAttempts" in policy);
+/**
+ * Whether a program with limited restarts has lost a database that answered others, or one without
+ * restarts was ended by something else than an outage.
+ */
+export function hasGivenUpAlone(site: Site, role: Role): boolean {
+  const policy = POLICIES[site.settings[role]!.restart];
+  if (policy.condition === "none" && wasLostUnfenced(site, role)) return true;
+  return (
+    site.application.cutOff.has(role) && (policy.condition === "none" || "maxAttempts" in policy)
+  );
+}
+
+/** Whether the last task of a replica was drained, or was lost without mounting a volume. */
+function wasLostUnfenced({ view, settings }: Site, role: Role): boolean {
+  const tasks = [...(view?.tasksOfService(view.byName("service", `shop_${role}`)?.id ?? "") ?? [])];
+  const byAge = tasks.toSorted((a, b) => a.createdAtMs - b.createdAtMs);
+  const lastOfSlot = new Map(byAge.map((task) => [task.slot, task]));
+  return lastOfSlot.values().some(({ stopCause, status }) => {
+    const isLost = stopCause === "node-down" || status.reason === "interrupted";
+    return stopCause === "node-drained" || (isLost && settings[role]!.reaction !== undefined);
+  });
 }
 
 /** Rule 5: code never runs on data from before its migration unnoticed. */
