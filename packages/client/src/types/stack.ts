@@ -191,7 +191,7 @@ export interface StackOutageJson {
    * service is bound to one address, or also uses data or a device.
    */
   readonly NeedsHost?: boolean | undefined;
-  /** For `order`: true if nobody has chosen it. The service is a single replica that serves nobody. */
+  /** For `order`: nobody has chosen it. The service is a single replica that serves nobody. */
   readonly IsWorker?: boolean | undefined;
 }
 

@@ -12,8 +12,8 @@ interface Attempt {
 }
 
 /**
- * Checks that deployments take turns, and that a migration neither starts after its rollback, nor is
- * stopped half way, nor starts again without a command.
+ * Checks that deployments take turns, and that a migration neither starts after its rollback, nor
+ * is stopped half way, nor starts again without a command.
  */
 export class MigrationChecker {
   readonly #fail: (text: string) => void;

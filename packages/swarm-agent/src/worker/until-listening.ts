@@ -14,7 +14,7 @@ interface RunningTask {
   readonly onListens: (listens: boolean) => void;
 }
 
-/** Whether the task's update order may depend on `TaskStatus.listens`, and that may still change. */
+/** Whether the task's update order may depend on `TaskStatus.listens`, which may yet change. */
 export function mayBeWorker({ service, jobIteration, isOneOfMany, status }: Task): boolean {
   const isSingle = jobIteration === undefined && isOneOfMany !== true;
   return isSingle && followsCompose(service) && status.listens !== true;

@@ -34,8 +34,9 @@ export function repeatedByDeployment(view: View, task: Task): Finding | undefine
     isSingleRun(view, task) ||
     state !== "updating" ||
     !(hadToLeaveNode(task) || wasInterrupted(task))
-  )
+  ) {
     return undefined;
+  }
   const when = wasInterrupted(task) ? " after" : ", unless this one reports its result within";
   const text = `${subject} starts another task${when} ${durationText(LOST_TASK_WAIT_MS)}.`;
   return problem("deploying", text, { details: ["so its work may be done twice"] });

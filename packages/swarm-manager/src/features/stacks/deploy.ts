@@ -48,8 +48,9 @@ export async function deployStack(
     const addsForce = request.force === true && latest?.isForced !== true;
     const givesUp = givenUpRuns(view, request).length > 0;
     const addsData = request.withData === true && latest?.data === undefined;
-    if (isSame && latest.state === "deploying" && !addsForce && !addsData && !givesUp)
+    if (isSame && latest.state === "deploying" && !addsForce && !addsData && !givesUp) {
       return { latest };
+    }
     const awaited = awaitedDeployment(view, request, proposal.content);
     if (awaited !== undefined) {
       requireVersion(name, awaited.number, request.version);

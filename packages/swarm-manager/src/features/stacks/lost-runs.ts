@@ -47,7 +47,7 @@ export function givenUpRuns(view: View, { name, spec, accept = [] }: DeployReque
   return spec !== undefined && accept.includes(JOB_MAY_RUN) ? unreachableRuns(view, name) : [];
 }
 
-/** Removes the jobs of those runs, which records the decision. The deployment creates them again. */
+/** Removes the jobs of those runs, which records the decision. The deployment recreates them. */
 export function giveUpJobs(tx: Transaction, request: DeployRequest): void {
   for (const { serviceId, jobIteration } of givenUpRuns(tx, request)) {
     if (jobIteration !== undefined) tx.delete("service", serviceId);

@@ -105,8 +105,9 @@ function statusOf(
   const wanted = rollout.services.get(name);
   const isDeploying = deployment.state === "deploying";
   if (failure !== undefined) return status("failed", failure.message);
-  if (service !== undefined && jobs.includes(service))
+  if (service !== undefined && jobs.includes(service)) {
     return awaitedStatus(rollout.view, service, deployment);
+  }
   if (wanted !== undefined && isSkippedByRollback(rollout, wanted)) {
     return status(
       "ready",
