@@ -92,7 +92,8 @@ export async function applyToStack(
     ...(skipsPoint && { WithoutPoint: true }),
     Version: plan.Version,
     Author: authorOf(env),
-    Source: source,
+    // Managers from before hazards refuse a source with a date.
+    Source: plan.Hazards === undefined ? source && { ...source, CommittedAtMs: undefined } : source,
   };
   const revision = (await submitUnlessSuperseded(deployment, submitted))?.Number;
   if (revision === undefined) return applyToStack(deployment, given, options);

@@ -40,7 +40,7 @@ export async function commitOrderHazards(
   if ((await git("rev-parse --is-shallow-repository")) === "true") {
     if (await isKnownToBeLater(git, replacement)) return [];
     return older(
-      `${own} was made before ${deployed} went live, and this shallow clone cannot show that it is newer. \`git fetch --unshallow\` gets the history.`,
+      `${own} may be older than ${deployed}: its date is no later, and this shallow clone has no history to compare. \`git fetch --unshallow\` gets the history.`,
     );
   }
   return diverged(
@@ -78,6 +78,6 @@ async function isKnownToBeLater(
   const [, seconds] = /^committer .* (\d+) \S+$/m.exec(header) ?? [];
   return (
     header.includes(`\nparent ${current.Source?.Commit}`) ||
-    Number(seconds) * 1_000 > Date.parse(current.CreatedAt)
+    Number(seconds) * 1_000 > (current.Source?.CommittedAtMs ?? Date.parse(current.CreatedAt))
   );
 }

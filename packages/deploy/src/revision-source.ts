@@ -28,10 +28,11 @@ export async function readRevisionSource(
 ): Promise<RevisionSourceJson | undefined> {
   const git = (command: string) => runGit(context, command, { cwd: directory, timeout: timeoutMs });
   const [log, status] = await Promise.all([
-    git("log -1 --no-show-signature --encoding=UTF-8 --format=%H%n%s"),
+    git("log -1 --no-show-signature --encoding=UTF-8 --format=%H%n%ct%n%s"),
     git("status --porcelain --untracked-files=normal"),
   ]);
-  const [, commit, subject = ""] = /^([\da-f]{40}|[\da-f]{64})\n(.*)/s.exec(log.output) ?? [];
+  const [, commit, seconds, subject = ""] =
+    /^([\da-f]{40}|[\da-f]{64})\n(\d{1,10})?.*\n?([^]*)/.exec(log.output) ?? [];
   const Message = shortLine(message ?? "") || shortLine(subject) || undefined;
   const leaveOut = (what: string, { problem = "" }: GitResult): void => {
     if (problem === "" || NO_COMMIT.test(problem) || context.signal.aborted) return;
@@ -45,7 +46,13 @@ export async function readRevisionSource(
   // One changed file is enough, also if the rest of the list is late or too long.
   const isKnown = status.problem === undefined || status.output !== "";
   if (!isKnown) leaveOut("whether the working tree is clean", status);
-  return { Commit: commit, Clean: isKnown ? status.output === "" : undefined, Message };
+  const CommittedAtMs = seconds === undefined ? undefined : Number(seconds) * 1_000;
+  return {
+    Commit: commit,
+    CommittedAtMs,
+    Clean: isKnown ? status.output === "" : undefined,
+    Message,
+  };
 }
 
 /** Puts a text on one line, without control characters, and cuts it. */

@@ -74,13 +74,16 @@ test("the request has the source, and the plan does not", async () => {
   expect(stacks.deploy).toHaveBeenCalledWith("shop", expect.objectContaining({ Source }));
 });
 
-test("a deployed commit that Git does not find is a warning before the question", async () => {
+test("a deployed commit that Git does not find is a hazard before the question", async () => {
   const { stacks, events } = setup();
   const Present = { Source: { Commit: "a".repeat(40) } };
   stacks.plan.mockResolvedValue({ Changes: [{}], Warnings: [], Present });
   const onEvent: RollbackOptions["onEvent"] = ({ type }) => events.push(type);
   const deployment = createDeployment({ stacks } as unknown as Client, "shop", { onEvent });
   const options = { source: { Commit: "b".repeat(40) }, directory: "/", confirm: () => false };
-  await expect(applyToStack(deployment, {}, options)).rejects.toMatchObject({ code: "declined" });
-  expect(events).toContain("warning");
+  await expect(applyToStack(deployment, {}, options)).rejects.toMatchObject({
+    code: "hazard",
+    hazards: [{ Code: "diverged-commit" }],
+  });
+  expect(events).toContain("hazard");
 });

@@ -61,6 +61,22 @@ test.each([
 });
 
 test.each([
+  ["2020-05-31", []],
+  ["2020-06-02", ["older-commit"]],
+])(
+  "a shallow clone compares with a commit of %s, whenever that was deployed",
+  async (date, codes) => {
+    const current = {
+      Source: { Commit: git("rev-parse a"), CommittedAtMs: Date.parse(date) },
+      CreatedAt: "2021",
+    };
+    const replacement = { directory: join(folder, "shallow"), commit: git("rev-parse c"), current };
+    const hazards = await commitOrderHazards({ env, signal: AbortSignal.any([]) }, replacement);
+    expect(hazards.map(({ Code }) => Code)).toEqual(codes);
+  },
+);
+
+test.each([
   ["picked", "side", /^none$/],
   ["amended", "d", /^none$/],
   ["reset", "d", /^diverged-commit/],

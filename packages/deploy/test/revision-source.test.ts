@@ -52,10 +52,13 @@ test("a project in a subfolder of a detached checkout has the commit and the sta
   git("config", "status.showUntrackedFiles", "no");
   git("commit", "-q", "--allow-empty", "-m", "Add coupons\n\nThe body.");
   git("checkout", "-q", "--detach");
-  const Commit = git("rev-parse", "HEAD");
-  expect(await read(" ")).toEqual({ Commit, Clean: true, Message: "Add coupons" });
+  const commit = {
+    Commit: git("rev-parse", "HEAD"),
+    CommittedAtMs: Date.parse(git("log", "-1", "--format=%cI")),
+  };
+  expect(await read(" ")).toEqual({ ...commit, Clean: true, Message: "Add coupons" });
   await writeFile(join(folder, "new"), "");
-  expect(await read("Try")).toEqual({ Commit, Clean: false, Message: "Try" });
+  expect(await read("Try")).toEqual({ ...commit, Clean: false, Message: "Try" });
 });
 
 test("a message becomes one short line", async () => {

@@ -84,6 +84,8 @@ export type DeployRequestJson = Optional<{
 export type RevisionSourceJson = Optional<{
   /** The full id of a Git commit. */
   Commit: string;
+  /** The date of the commit, in milliseconds since 1970. */
+  CommittedAtMs: number;
   /** Whether the working tree had no uncommitted changes. Absent if that is not known. */
   Clean: boolean;
   /** At most 512 characters. */

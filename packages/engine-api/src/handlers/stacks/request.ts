@@ -80,6 +80,7 @@ export const stackSpec: Codec<UnparsedStackSpec> = record<UnparsedStackSpec>("St
 const revisionSource = record<DeploymentSource>("DeploySource", {
   fields: {
     commit: field("Commit", zeroAsAbsent(text)),
+    committedAtMs: field("CommittedAtMs", nullable(count)),
     isClean: field("Clean", nullable(flag)),
     message: field("Message", zeroAsAbsent(text)),
   },

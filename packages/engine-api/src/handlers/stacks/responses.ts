@@ -35,6 +35,7 @@ export function writeRevision({ failure, source, ...deployment }: Deployment): R
     Author: escapeControls(deployment.author),
     Source: source && {
       Commit: source.commit,
+      CommittedAtMs: source.committedAtMs,
       Clean: source.isClean,
       Message: source.message && escapeControls(source.message),
     },

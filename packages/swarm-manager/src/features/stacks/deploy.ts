@@ -1,4 +1,12 @@
-import type { Deployment, Revision, RevisionSpec, Stack, Transaction } from "@waggle/swarm-state";
+import type {
+  Deployment,
+  Revision,
+  RevisionSpec,
+  Stack,
+  Transaction,
+  View,
+} from "@waggle/swarm-state";
+import { swarmStateVersion } from "@waggle/swarm-state/internal";
 import type { ControlContext } from "../../control/method.ts";
 import { ControlError, precondition } from "../../errors.ts";
 import { withFork } from "../../explain/fork.ts";
@@ -26,6 +34,8 @@ import { awaitedDeployment, deploymentInProgress } from "./deployment-order.ts";
  * How long a service of a deployment may be without progress, unless the request says otherwise.
  */
 const DEPLOYMENT_TIMEOUT_MS = 600_000;
+
+const COMMIT_DATE_VERSION = 21;
 
 /**
  * Starts a deployment. Checks the whole request on a fork. Then writes each secret and config,
@@ -100,6 +110,13 @@ function concurrentChangeError(name: string): ControlError {
   );
 }
 
+/** Leaves out the date of the commit until all managers can store it. */
+function storableSource(view: View, source: Deployment["source"]): Deployment["source"] {
+  const isTooNew =
+    source?.committedAtMs !== undefined && swarmStateVersion(view) < COMMIT_DATE_VERSION;
+  return isTooNew ? { ...source, committedAtMs: undefined } : source;
+}
+
 function writeDeployment(
   tx: Transaction,
   { newId, caller }: ControlContext,
@@ -138,7 +155,7 @@ function writeDeployment(
   giveUpJobs(tx, request);
   pinAhead(tx, content, pins);
   const revisionId = restores?.revisionId ?? create(content);
-  const { source } = restores ?? request;
+  const source = storableSource(tx, (restores ?? request).source);
   const begun = beginDeployment(
     tx,
     { stack, before },

@@ -82,12 +82,15 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
   const removed = changes
     .filter(({ kind, action }) => kind === "service" && action === "remove")
     .map(({ name }) => name);
-  const left = leftVolumeWarnings(view, removed);
-  for (const text of [...located.warnings, ...section.warnings, ...left]) warnings.add(text);
-  for (const text of unmountedVolumeWarnings(views.before, request, section.data))
-    warnings.add(text);
-  for (const text of newStandingWarnings(views, request.name, proposal.content)) warnings.add(text);
-  for (const text of warningsAfterDryRun(views, proposal, changes)) warnings.add(text);
+  const found = [
+    ...located.warnings,
+    ...section.warnings,
+    ...leftVolumeWarnings(view, removed),
+    ...unmountedVolumeWarnings(views.before, request, section.data),
+    ...newStandingWarnings(views, request.name, proposal.content),
+    ...warningsAfterDryRun(views, proposal, changes),
+  ];
+  for (const text of found) warnings.add(text);
   if (latest?.state === "deploying" && changes.length > 0) {
     warnings.add(
       `Revision ${latest.number} is still being deployed, and would ${mustWait ? "end first" : "be replaced"}.`,

@@ -1,3 +1,4 @@
+import { clusterOf } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { refused } from "../../support/control.ts";
 import { service, stack, StagedStack } from "./staged-stack.ts";
@@ -33,4 +34,14 @@ test("a malformed commit and a long message are refused", async () => {
   expect(await refused(run.submit(web("1"), { source: { message: "a".repeat(513) } }))).toContain(
     "at most 512 characters",
   );
+});
+
+test.each([
+  [20, undefined],
+  [21, 5_000],
+])("at state version %i, the date of a commit is stored as %s", async (stateVersion, stored) => {
+  const run = await StagedStack.start();
+  await run.swarm.store.update((tx) => tx.update({ ...clusterOf(tx)!, stateVersion }));
+  await run.deploy(web("1"), { source: { ...from("a").source, committedAtMs: 5_000 } });
+  expect([run.latest?.state, run.latest?.source?.committedAtMs]).toEqual(["deployed", stored]);
 });

@@ -18,6 +18,8 @@ export interface DeploymentFailure {
 export interface DeploymentSource {
   /** The full id of a Git commit. */
   readonly commit?: string | undefined;
+  /** The date of the commit. A shallow clone has no other way to tell which commit is newer. */
+  readonly committedAtMs?: number | undefined;
   /** Whether the working tree had no uncommitted changes. Absent if that is not known. */
   readonly isClean?: boolean | undefined;
   readonly message?: string | undefined;
@@ -192,6 +194,7 @@ const failure = optional(
 /** Schema of {@link DeploymentSource}. */
 export const deploymentSourceSchema: Schema<DeploymentSource> = record<DeploymentSource>({
   commit: optional(matching(/^(?:[\da-f]{40}|[\da-f]{64})$/, "the full id of a Git commit")),
+  committedAtMs: optional(number(), { since: 21 }),
   isClean: optional(flag),
   message: optional(text(REVISION_MESSAGE_MAX)),
 });
