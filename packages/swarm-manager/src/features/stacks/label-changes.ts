@@ -8,7 +8,7 @@ const KEYS: Readonly<Record<string, string>> = {
   "waggle.schedule": "x-schedule",
   "waggle.cluster": "x-cluster",
   "waggle.accept-risks": "x-accept-risks",
-  "waggle.unchecked-routes": "routes with `check: false`",
+  "waggle.unchecked-routes": "check: false",
   "waggle.pull-policy": "pull_policy",
 };
 
