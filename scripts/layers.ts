@@ -48,8 +48,9 @@ const app: Layers = [
 const deploy: Layers = [
   ["deploy-client.ts", "errors.ts", "events.ts", "limits.ts"],
   "options.ts",
+  "hazards.ts",
   "deployment.ts",
-  ["git.ts", "task-output.ts"],
+  ["blank-variables.ts", "git.ts", "task-output.ts"],
   ["artifacts", "commit-order.ts", "follow.ts", "git-files.ts", "revision-source.ts"],
   ["bundles.ts", "images"],
   "secret-files",
