@@ -106,6 +106,17 @@ describe("an image from before the current one", () => {
     expect(await run.hazards()).toEqual([]);
   });
 
+  test("stays the older one when its first revision has left the history", async () => {
+    const { staged: run } = await StagedData.start();
+    await run.deploy(db("15"));
+    for (let round = 0; round < 7; round++) {
+      await run.deploy(db("16"));
+      expect(await run.hazards()).toHaveLength(1);
+      await run.deploy(undefined, { accept: ["older-image"] });
+    }
+    expect(run.service("db")?.spec.task.container.image).toBe("db:15");
+  });
+
   test("is no hazard if the current one has never run", async () => {
     const { staged: run } = await StagedData.start();
     await run.deploy(db("15"));

@@ -16,9 +16,11 @@ export function olderImageHazards(tried: TriedDeployment): Hazard[] {
   return proposal.content.services.flatMap(({ spec }) => {
     const current = view.byName("service", spec.name);
     if (current === undefined || !changesImageOnData(view, current.spec, spec)) return [];
-    const earlier = firstWithImage(view, stack, spec);
-    const since = firstWithImage(view, stack, current.spec)?.number ?? Infinity;
-    if (earlier === undefined || since < earlier.number || neverRan(stack, spec, since)) return [];
+    const earlier = deploymentsWith(view, stack, spec);
+    const since = introducedIn(deploymentsWith(view, stack, current.spec), spec.name);
+    const target = proposal.restores ?? earlier.at(-1);
+    if (target === undefined || since < introducedIn(earlier, spec.name)) return [];
+    if (neverRan(stack, spec, since)) return [];
     // A build that gives an earlier image again comes from a change that the user has reverted.
     if (request.spec !== undefined && isRebuilt(current.spec, spec)) return [];
     if (data !== undefined) {
@@ -28,20 +30,32 @@ export function olderImageHazards(tried: TriedDeployment): Hazard[] {
     const advice =
       data !== undefined
         ? "They have no recovery point from that time."
-        : `\`swarm-node stack rollback ${stack.name} ${earlier.number} --with-data\` also restores them, if they have a recovery point.`;
+        : `\`swarm-node stack rollback ${stack.name} ${target.number} --with-data\` also restores them, if they have a recovery point.`;
     return {
       code: "older-image",
-      message: `${spec.name} has data, and would go back from ${imageName(current.spec)} to ${imageName(spec)} of revision ${earlier.number}. An older image may refuse or damage data that a newer one has written. ${advice}`,
+      message: `${spec.name} has data, and would go back from ${imageName(current.spec)} to ${imageName(spec)} of revision ${target.number}. An older image may refuse or damage data that a newer one has written. ${advice}`,
     };
   });
 }
 
-function firstWithImage(view: View, stack: Stack, wanted: ServiceSpec): Deployment | undefined {
-  return deploymentsOf(stack).find((deployment) =>
+function deploymentsWith(view: View, stack: Stack, wanted: ServiceSpec): Deployment[] {
+  return deploymentsOf(stack).filter((deployment) =>
     contentOf(view, deployment).services.some(
       ({ spec }) => spec.name === wanted.name && hasSameImage(spec, wanted),
     ),
   );
+}
+
+/**
+ * The number of the revision that brought the service the image of these deployments. A rollback
+ * points to it even when the history no longer has it.
+ */
+function introducedIn(deployments: readonly Deployment[], name: string): number {
+  const numbers = deployments.map(({ number, rollbackTo, keptImages }) => {
+    const kept = keptImages?.find(({ service }) => service === name);
+    return kept?.revision ?? rollbackTo ?? number;
+  });
+  return Math.min(...numbers);
 }
 
 /** Whether the service has failed ever since it got its image, as after `--no-rollback`. */
