@@ -63,16 +63,18 @@ export async function runDeploy(
   const project = await readForDeployment(client, files);
   const { name } = project.model;
   if (io.report) io.report.stack = name;
-  // A new stack has none yet, and a failed read only repeats the summary.
+  // Read beside the builds. A new stack has none yet, and a failed read only repeats the summary.
   const earlierRisks =
-    flags.dryRun || flags.detach ? [] : await readRiskCodes(client, name, io).catch(() => []);
+    flags.dryRun || flags.detach
+      ? Promise.resolve([])
+      : readRiskCodes(client, name, io).catch(() => []);
   const deployOptions = (emit: (event: DeployEvent) => void): DeployOptions => ({
     ...optionsOf(flags, io),
     confirm: async () => {
       const agrees = await confirmPlan(flags, io);
       const readAgain = (stack: string) =>
         repeatWhileDown({ ...io, emit }, () => client.variables.values(stack));
-      if (agrees) await requireSameVariables(project, readAgain);
+      if (agrees) await Promise.all([requireSameVariables(project, readAgain), earlierRisks]);
       return agrees;
     },
     message: flags.message,
@@ -94,7 +96,7 @@ export async function runDeploy(
   );
   await printResult({ ...io, client, emit: createProgressPrinter(name, io) }, result, flags);
   if (result.revision !== undefined && !flags.detach) {
-    await printRiskSummary(client, name, io, earlierRisks);
+    await printRiskSummary(client, name, io, await earlierRisks);
   }
 }
 

@@ -31,9 +31,10 @@ export function olderImageHazards(tried: TriedDeployment): Hazard[] {
       data !== undefined
         ? "They have no recovery point from that time."
         : `\`swarm-node stack rollback ${stack.name} ${target.number} --with-data\` also restores them, if they have a recovery point.`;
+    const [from, to] = [imageName(current.spec), imageName(spec)];
     return {
       code: "older-image",
-      message: `${spec.name} has data, and would go back from ${imageName(current.spec)} to ${imageName(spec)} of revision ${target.number}. An older image may refuse or damage data that a newer one has written. ${advice}`,
+      message: `${spec.name} has data, and would go back ${from === to ? "to its image" : `from ${from} to ${to}`} of revision ${target.number}. An older image may refuse or damage data that a newer one has written. ${advice}`,
     };
   });
 }
