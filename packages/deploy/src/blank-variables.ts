@@ -5,7 +5,7 @@ import type { Project } from "@waggle/compose";
 
 const COMMAND = "the command";
 
-/** Finds the variables and commands that lose a part, in whose place the project has an empty variable. */
+/** Finds the variables and commands that lose a part to an empty variable of the project. */
 export function blankVariableHazards(
   { blanks = [] }: Pick<Project, "blanks">,
   running: readonly ServiceSpecJson[],

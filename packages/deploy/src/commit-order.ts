@@ -15,7 +15,7 @@ const REWRITE = /^[\da-f]+:(?:commit \(amend\)|rebase)/;
 
 type GitRunner = (command: string) => Promise<string>;
 
-/** A hazard if the commit may lack work that is deployed. None for a step forward. Never rejects. */
+/** A hazard if the commit may lack deployed work. None for a step forward. Never rejects. */
 export async function commitOrderHazards(
   context: Pick<Deployment, "env" | "signal">,
   replacement: Replacement,

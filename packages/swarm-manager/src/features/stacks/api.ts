@@ -205,7 +205,7 @@ export interface StackReads {
   getStack(name: string): Promise<StackView>;
   /** Lists a stack's deployments, oldest first. */
   listDeployments(name: string): Promise<readonly Deployment[]>;
-  /** Computes what a deployment would do. Fails as `deployStack` would, except for hazards. Changes nothing. */
+  /** Computes a deployment without a change. Fails as `deployStack` would, but lists hazards. */
   planStack(request: DeployRequest): Promise<StackPlan>;
   /** What a deployment waits for, or why it failed. */
   explainStack(name: string): Promise<Omit<Explanation, "kind">>;

@@ -33,7 +33,7 @@ export function claimantOf({ type, source, volume }: Mount): string | undefined 
   return type === "volume" && source !== "" ? volume?.labels?.[STACK_LABEL] : undefined;
 }
 
-/** The stack that owns a volume which the mount claims for another one. It may have been removed. */
+/** The stack, perhaps a removed one, that owns a volume which the mount claims for another. */
 export function foreignOwnerOf(view: View, mount: Mount): string | undefined {
   const claimant = claimantOf(mount);
   const { owner = "" } = (claimant !== undefined && volumeNamed(view, mount.source)) || {};

@@ -77,7 +77,7 @@ function obstacleOf(view: View, group: readonly DataLocation[]): string | undefi
   return suitable.length > 1 ? undefined : "until a second node meets the placement constraints";
 }
 
-/** Tells which recovery points a volume loses, because the revision keeps them for a shorter time. */
+/** Tells which recovery points a volume loses to a shorter `keep`. */
 export function shorterHistoryWarnings(
   view: View,
   name: string,

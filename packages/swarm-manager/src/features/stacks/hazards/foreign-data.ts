@@ -9,7 +9,7 @@ import type { TriedDeployment } from "./tried.ts";
 
 /**
  * Finds the data of other stacks that this one would begin to use.
- * @throws ControlError `failed-precondition` if a spec calls the volume of an existing stack its own.
+ * @throws ControlError `failed-precondition` if a spec claims an existing stack's volume.
  */
 export function foreignDataHazards({ request, proposal, views }: TriedDeployment): Hazard[] {
   const view = views.before;
