@@ -113,8 +113,9 @@ async function hazardsOfCommit(
   commit: string | undefined,
   directory: string | undefined,
 ): Promise<HazardJson[]> {
-  if (changes.length === 0 || !current || commit === undefined || directory === undefined)
+  if (changes.length === 0 || !current || commit === undefined || directory === undefined) {
     return [];
+  }
   return commitOrderHazards(deployment, { directory, commit, current });
 }
 

@@ -22,8 +22,9 @@ export function createHazardGate(options: ApplyOptions): HazardGate {
       } else if (confirmHazard === undefined) refused.push(hazard);
       else throw new DeployError("hazard", refusalOf([hazard]), { hazards: [hazard] });
     }
-    if (refused.length > 0)
+    if (refused.length > 0) {
       throw new DeployError("hazard", refusalOf(refused), { hazards: refused });
+    }
   };
 }
 

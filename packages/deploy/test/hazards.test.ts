@@ -11,7 +11,7 @@ test("only the codes that are named pass, whatever `confirm` says", async () => 
   await expect(gate([older, opened, openedToo])).rejects.toMatchObject({
     code: "hazard",
     hazards: [opened, openedToo],
-    message: expect.stringMatching(/Nothing changed.*`--accept route-opened`/),
+    message: expect.stringMatching(/Nothing changed.*`--accept route-opened`/) as string,
   });
 });
 

@@ -2,7 +2,7 @@ import type { HazardJson } from "@waggle/client";
 import { ComposeError, formatNotice, type Notice } from "../errors.ts";
 import type { Project } from "../model/project.ts";
 import type { Path } from "../tree.ts";
-import { writtenPath } from "./jobs.ts";
+import { writtenPath } from "./written-path.ts";
 
 interface Findings {
   /** For each text, the parts that it is about. */

@@ -3,8 +3,8 @@
 import type { Job, JobSchedule } from "../model/job.ts";
 import type { ComposeModel, Project } from "../model/project.ts";
 import type { Service } from "../model/service.ts";
-import type { Path } from "../tree.ts";
 import type { Diagnostics } from "./diagnostics.ts";
+import { writtenPath } from "./written-path.ts";
 
 /** How late a run may start, for each `missed_fires`. `skip` allows for an election. */
 const DEADLINES = { one: "365d", skip: "30s" };
@@ -36,14 +36,6 @@ function serviceOf({ triggers: { schedule: [first] = [] }, ...job }: Job): Servi
 
 function settingsOf({ cron, timezone, missed_fires = "one" }: JobSchedule): object {
   return { cron, timezone: timezone ?? null, deadline: DEADLINES[missed_fires] };
-}
-
-/** Where the file has a part of a service, which may have been a job. */
-export function writtenPath({ jobs = {} }: ComposeModel, path: Path): Path {
-  const [section, key = "", ...rest] = path;
-  if (section !== "services" || !Object.hasOwn(jobs, key)) return path;
-  const [field, ...inner] = rest;
-  return ["jobs", key, ...(field === "x-schedule" ? ["triggers", "schedule", 0, ...inner] : rest)];
 }
 
 /** Refuses what the swarm's jobs cannot do. `model` is that of {@link withJobsAsServices}. */

@@ -196,7 +196,9 @@ test("a plan says what a revision takes from a standby", async () => {
   expect((await plan(shop, { spec: shop.spec({ keep: "30d" }) })).warnings).toEqual([]);
   expect((await plan(shop, { spec: shop.spec({ every: null }) })).hazards).toContainEqual({
     code: "standby-ends",
-    message: expect.stringMatching(/shop_data gets no more .* last one, on node host-\d, stays/),
+    message: expect.stringMatching(
+      /shop_data gets no more .* last one, on node host-\d, stays/,
+    ) as string,
   });
 });
 

@@ -149,7 +149,9 @@ export const stackCases: Cases = (stage) => {
     const { stacks } = await swarm.api();
     for (const tls of ["false", "true"]) {
       const route = { host: "plain.localhost", port: "3000", tls };
-      const labels = Object.entries(route).map(([key, value]) => [`waggle.route.${key}`, value]);
+      const labels = Object.entries(route).map(
+        ([key, value]) => [`waggle.route.${key}`, value] as const,
+      );
       const Spec = { ...shellSpec("plain_web", 0, SLEEP), Labels: Object.fromEntries(labels) };
       await stacks.deploy("plain", { Spec: { Name: "plain", Services: [{ Spec }] }, Force: true });
       await expect

@@ -103,17 +103,11 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
   } else if (proposal.restores !== undefined) {
     warnings.add("A rollback runs no jobs and undoes none: data stay as they are.");
   }
+  const context = { view, nowMs: time.nowMs, pause };
   for (const service of written.flatMap(({ id }) => view.get("service", id) ?? [])) {
-    if (warnings.size < FINDINGS_MAX) {
-      for (const text of await warningsOf(
-        { view, nowMs: time.nowMs, pause },
-        service,
-        simulation,
-        views.before,
-      )) {
-        warnings.add(text);
-      }
-    }
+    if (warnings.size >= FINDINGS_MAX) break;
+    const texts = await warningsOf(context, service, simulation, views.before);
+    for (const text of texts) warnings.add(text);
   }
   const subjects = new Set([...changes, ...section.data].map(({ name }) => name));
   for (const { spec } of proposal.content.services) subjects.add(spec.name);

@@ -36,6 +36,7 @@ export function claimantOf({ type, source, volume }: Mount): string | undefined 
 /** The stack, perhaps a removed one, that owns a volume which the mount claims for another. */
 export function foreignOwnerOf(view: View, mount: Mount): string | undefined {
   const claimant = claimantOf(mount);
-  const { owner = "" } = (claimant !== undefined && volumeNamed(view, mount.source)) || {};
+  if (claimant === undefined) return undefined;
+  const { owner = "" } = volumeNamed(view, mount.source) ?? {};
   return owner === "" || owner === claimant ? undefined : owner;
 }

@@ -16,7 +16,9 @@ test("the managers refuse a hazard, and write nothing, until the request names i
   for (const more of [{}, { force: true }, { accept: ["older-commit", "all"] }]) {
     await expect(run.submit(withValues("TOKEN=", "y"), more)).rejects.toMatchObject({
       code: "failed-precondition",
-      message: expect.stringMatching(/TOKEN of web .* Nothing changed.*--accept value-emptied/),
+      message: expect.stringMatching(
+        /TOKEN of web .* Nothing changed.*--accept value-emptied/,
+      ) as string,
     });
   }
   expect([run.latest?.number, run.names("secret")]).toEqual([1, secrets]);
@@ -35,7 +37,7 @@ test.each([
   const run = await StagedStack.start();
   await run.deploy(withValues("TOKEN=1"));
   expect(await run.hazards(spec)).toEqual(
-    names.map((name) => expect.stringContaining(`value-emptied: The ${name} of web`)),
+    names.map((name): unknown => expect.stringContaining(`value-emptied: The ${name} of web`)),
   );
 });
 
@@ -87,7 +89,9 @@ describe("the data of another stack", () => {
   ])("are a hazard if the same service writes them: %#", async (mount, spec, places) => {
     const run = await start(mount);
     expect(await run.hazards(spec, STAGING)).toEqual(
-      places.map((place) => expect.stringContaining(`data of the stack shop in ${place}.`)),
+      places.map((place): unknown =>
+        expect.stringContaining(`data of the stack shop in ${place}.`),
+      ),
     );
   });
 });

@@ -130,7 +130,10 @@ describe("a VOLUME of the image", () => {
     await data.put("db.1.data", { a: 1 });
     expect(await data.plan(stack([app("cache", "1", [], { image: "redis" })]))).toMatchObject({
       hazards: [
-        { code: "data-replaced", message: expect.stringContaining("without them as cache") },
+        {
+          code: "data-replaced",
+          message: expect.stringContaining("without them as cache") as string,
+        },
       ],
       warnings: [
         "No service gets the data that db has in /data. They stay in volume db.1.data on a.",
