@@ -29,7 +29,7 @@ export function blankVariableHazards(
   }
   return Array.from(places, ([names, keys]) => ({
     Code: "value-emptied",
-    Message: `${names} is empty here, so a part would be missing from ${keys.join(", ")}. Set it in the shell or in .env, or store it with \`swarm-node env set\`.`,
+    Message: `${names} is empty here, so a part would be missing from ${keys.join(", ")}. Set it in the shell or in .env, or store it with \`swarm-node env set NAME\`.`,
   }));
 }
 

@@ -65,7 +65,7 @@ async function mentionNewer({ shipment, image, lookups }: Resolution, current: s
   if (!("digest" in lookup) || !current.includes("@") || current.endsWith(lookup.digest)) return;
   shipment.notify(
     tagOf(image),
-    "the registry has a newer image. A service with data keeps its own until you run `swarm-node deploy --pull [SERVICE]`",
+    "the registry has a newer image. A service with data keeps its own until you run `swarm-node deploy --pull`",
   );
 }
 

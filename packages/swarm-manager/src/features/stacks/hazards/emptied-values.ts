@@ -24,7 +24,7 @@ export function emptiedValueHazards({ request, views }: TriedDeployment): Hazard
     message:
       `The ${value} of ${names.join(", ")} has a value, and would become empty. ` +
       (value.startsWith("variable")
-        ? "Set it in the shell or in .env, or store it with `swarm-node env set`."
+        ? "Set it in the shell or in .env, or store it with `swarm-node env set NAME`."
         : "Check its file or variable."),
   }));
 }
