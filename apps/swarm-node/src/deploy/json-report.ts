@@ -25,9 +25,9 @@ export class JsonReport {
   record(event: DeployEvent): void {
     if (event.type === "planned") this.#plan = event.plan;
     else if (event.type === "submitted") this.#revision = event.revision;
-    else if (event.type === "hazard")
+    else if (event.type === "hazard") {
       this.#hazards.push({ ...event.hazard, Accepted: event.isAccepted });
-    else if (event.type === "warning") this.warn(useCliTerms(event.message));
+    } else if (event.type === "warning") this.warn(useCliTerms(event.message));
     else if (event.type === "notice") this.warn(`${event.subject}: ${event.message}`);
     else if (event.type === "translated") this.warn(event.notices.map(formatNotice).join("\n"));
     else if (event.type === "rolling-back") this.#isRollingBack = true;
