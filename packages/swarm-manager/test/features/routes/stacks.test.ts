@@ -35,12 +35,15 @@ test("the plan shows routes, and a new password restarts nothing and can be roll
   expect(await run.plan(second)).toEqual([
     "update secret users",
     "update service web; route shop.example.com: password changes; route shop.example.com/old removed; route shop.example.com/new added",
-    "Warning: shop.example.com/new loses its password. It will be open to everyone.",
   ]);
-  await run.deploy(second);
+  expect(await run.hazards(second)).toEqual([
+    expect.stringContaining("route-opened: shop.example.com/new loses its password"),
+  ]);
+  const accepting = { accept: ["route-opened"] };
+  await run.deploy(second, accepting);
   expect(routes()[0]?.htpasswd).toMatch(/^bob:/);
   await run.pass(UNUSED_FILE_AGE_MS + 10_000);
-  await run.deploy();
+  await run.deploy(undefined, accepting);
   expect(routes()).toMatchObject([{ htpasswd: HTPASSWD }, { path: "/old" }]);
   expect(run.created).toEqual(["web:1"]);
 });
