@@ -144,6 +144,13 @@ export const stackCases: Cases = (stage) => {
     await button("Close").click();
   });
 
+  test("recent changes include those from before the page was opened", async () => {
+    const { page, open, see } = stage();
+    await open("", "Stacks");
+    await page.reload();
+    await see("shop: revision 2 is deployed");
+  });
+
   test("a rollback with a hazard starts only when that is ticked", async () => {
     const { swarm, page, open, button } = stage();
     const { stacks } = await swarm.api();
@@ -169,13 +176,6 @@ export const stackCases: Cases = (stage) => {
     await page.getByRole("listitem", { name: "Revision 3" }).getByText("deployed").waitFor();
     await button("Close").click();
     await stacks.remove("plain");
-  });
-
-  test("recent changes include those from before the page was opened", async () => {
-    const { page, open, see } = stage();
-    await open("", "Stacks");
-    await page.reload();
-    await see("shop: revision 2 is deployed");
   });
 
   test("a stack that is only a label has a page, whatever its name", async () => {
