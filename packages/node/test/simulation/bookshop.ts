@@ -154,7 +154,9 @@ export class Bookshop {
   }
 
   submit(request: Omit<DeployRequest, "name">): Promise<Deployment> {
-    return this.run.settle(this.run.control.deployStack({ name: "shop", ...request }));
+    // The tests end standbys on purpose.
+    const defaults = { name: "shop", accept: ["standby-ends"] };
+    return this.run.settle(this.run.control.deployStack({ ...defaults, ...request }));
   }
 
   /** Returns the latest deployment when it has ended, which may be an automatic rollback. */
