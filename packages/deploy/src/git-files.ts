@@ -6,6 +6,7 @@ import type { GitFiles } from "@waggle/compose/stack";
 import type { Deployment } from "./deployment.ts";
 import { runGit } from "./git.ts";
 import { GIT_LISTING_TIMEOUT_MS } from "./limits.ts";
+import { isAbsence } from "./absence.ts";
 
 type Context = Pick<Deployment, "env" | "signal">;
 
@@ -22,8 +23,9 @@ export async function listGitFiles(
   project: string,
   given: string,
 ): Promise<GitFiles | undefined> {
-  const path = await realpath(given).catch(() => given);
-  const isFolder = (await stat(path).catch(() => undefined))?.isDirectory() === true;
+  const place = await locate(given);
+  if (place === undefined) return undefined;
+  const { path, isFolder } = place;
   const [cwd, name] = isFolder ? [path, "."] : [dirname(path), basename(path)];
   const list = async (...options: string[]): Promise<string[] | undefined> => {
     const names = await listFiles(context, cwd, [...options, "--", `:(literal)${name}`]);
@@ -43,6 +45,16 @@ export async function listGitFiles(
     ignoresAnyName(context, cwd),
   ]);
   return { tracked, untracked, ignored, ignoresNewFiles };
+}
+
+/** Follows links. A missing path counts as a file. `undefined` if the path cannot be examined. */
+async function locate(given: string): Promise<{ path: string; isFolder: boolean } | undefined> {
+  try {
+    const path = await realpath(given);
+    return { path, isFolder: (await stat(path)).isDirectory() };
+  } catch (error) {
+    return isAbsence(error) ? { path: given, isFolder: false } : undefined;
+  }
 }
 
 /** Whether Git tracks the file. Never rejects. */

@@ -1,14 +1,14 @@
-import { ClientError, isClientError } from "@waggle/client";
-import { isUnanswered, messageOf, onAbort } from "@waggle/client/internal";
+import { onAbort } from "@waggle/client/internal";
 import type { Source } from "@waggle/compose/stack";
 import { BlobLocks } from "./artifacts/blob-locks.ts";
 import { openDigestCache } from "./artifacts/digest-cache.ts";
 import type { ShipOptions } from "./artifacts/ship-context.ts";
-import { aborted, DeployError, isDeployError } from "./errors.ts";
+import { aborted } from "./errors.ts";
 import { createBuilders, type ImageShipContext } from "./images/engines.ts";
 import type { ImageDetails } from "./images/image-details.ts";
 import { resolveImage } from "./images/resolve-image.ts";
 import { CONCURRENT_SOURCES_MAX } from "./limits.ts";
+import { failureOf } from "./source-failure.ts";
 
 /**
  * Makes the images and folders of a stack available to the nodes, and returns the reference of each
@@ -64,28 +64,6 @@ export async function shipSources(
   await Promise.all([shipment.builders.close(), shipment.cache.save()]);
   stop.signal.throwIfAborted();
   return references;
-}
-
-/**
- * Wraps the error of a source. A lost connection or leader keeps its code, so that the caller can
- * try again.
- */
-function failureOf({ name }: Source, cause: unknown): Error {
-  if (isDeployError(cause) && cause.code === "hazard") return cause;
-  const message = `${name}: ${messageOf(cause).replace(/[.\s]+$/, "")}. No service was changed.`;
-  if (!isClientError(cause) || !(isUnanswered(cause) || lacksLeader(cause))) {
-    return new DeployError("source-failed", message, { cause });
-  }
-  const { code, status, reason } = cause;
-  return new ClientError(code, message, { status, reason, cause: cause.cause });
-}
-
-/**
- * Whether the error means that there is no leader. A full disk has the same HTTP status, but
- * retrying does not help there.
- */
-function lacksLeader({ reason }: ClientError): boolean {
-  return reason === "leader-unavailable" || reason === "unknown-outcome";
 }
 
 async function ship(shipment: ImageShipContext, source: Source): Promise<string> {

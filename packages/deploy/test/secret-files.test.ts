@@ -161,6 +161,22 @@ secrets: { a: { file: conf/password } }`;
     expect(namesIn(await ship())).toEqual(["key"]);
   });
 
+  test("whose Dockerfile cannot be read stops the deployment before anything is sent", async () => {
+    const two = "services: { a: { image: process, build: a, command: run }, b: { build: b } }";
+    const files = { "a/run": "", "b/Dockerfile/is-a-folder": "", "b/key": KEY };
+    const { directory, env, client, uploads } = await setup(two, files);
+    const events: string[] = [];
+    const onEvent = ({ type }: { type: string }) => events.push(type);
+    const deployment = createDeployment(client, "shop", { env, onEvent });
+    const project = await translate(deployment, await loadProject({ directory }));
+    events.length = 0;
+    await expect(shipProject(deployment, project)).rejects.toMatchObject({
+      code: "source-failed",
+      message: expect.stringMatching(/^shop_b: EISDIR.* No service was changed/) as string,
+    });
+    expect([events, uploads]).toEqual([[], []]);
+  });
+
   test("ends at its target", async () => {
     const Dockerfile = "FROM scratch AS small\nCOPY *.pem .\nFROM small\nCOPY . .";
     const targeted = compose.replace("build: .", "build: { target: small }");

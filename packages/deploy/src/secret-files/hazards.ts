@@ -16,6 +16,8 @@ import { readDockerfile } from "../images/build-with-engine.ts";
 import { copiedPathsOf, shippedPathsOf } from "../images/dockerfile-images.ts";
 import { type BuildSource, createBuilders } from "../images/engines.ts";
 import { SECRET_SEARCH_BYTES_MAX } from "../limits.ts";
+import { failureOf } from "../source-failure.ts";
+import { ignoreAbsence } from "../absence.ts";
 import { recognize } from "./recognize.ts";
 import { type SecretFile, SecretSearch } from "./search.ts";
 
@@ -49,9 +51,11 @@ export async function secretsInSources(
   const folders: SentFolder[] = [];
   for (const source of sources) {
     if (source.kind === "folder") folders.push(bundleOf(source));
-    // The build reports a missing Dockerfile, or a cycle.
-    if (source.kind === "build") {
-      folders.push(...(await contextsOf(deployment, source, builds).catch(() => [])));
+    if (source.kind !== "build") continue;
+    try {
+      folders.push(...(await contextsOf(deployment, source, builds)));
+    } catch (cause) {
+      throw failureOf(source, cause);
     }
   }
   return hazardsOf(deployment, project, folders);
@@ -180,7 +184,10 @@ async function contextsOf(
   let onManager: Promise<boolean> | undefined;
   for (const node of buildsIn(graph)) {
     const { name: subject, build } = node.source;
-    const local = isRemote(build.context) ? undefined : await readDockerfile(build);
+    // The builder reports a missing Dockerfile.
+    const local = isRemote(build.context)
+      ? undefined
+      : await readDockerfile(build).catch(ignoreAbsence);
     const ownIgnoreFile = [local?.ignoreFile].find((file) => file && existsSync(file));
     const contexts = Object.entries({ "": build.context, ...build.additional_contexts });
     for (const [key, path] of contexts.filter(([, context]) => !isRemote(context))) {
@@ -202,14 +209,14 @@ async function contextsOf(
   return folders;
 }
 
-/** Whether a manager would get the whole context. The build reports it if no Engine fits. */
+/** Whether a manager would get the whole context. Rejects if no Engine fits. */
 async function buildsOnManager(deployment: Deployment, node: BuildNode): Promise<boolean> {
   const { chooseBuildTarget } = await import("../images/ship-build.ts");
   const builders = createBuilders(deployment);
   return chooseBuildTarget({ builders, notify: () => undefined }, node)
     .then(
       ({ engine }) => engine.host === undefined,
-      () => false,
+      (cause: unknown) => Promise.reject(failureOf(node.source, cause)),
     )
     .finally(() => builders.close());
 }

@@ -4,7 +4,7 @@ import { appendFile, mkdir, readFile, realpath, stat, writeFile } from "node:fs/
 import { dirname, join } from "node:path";
 import type { Environment } from "@waggle/client/internal";
 import { SECRET_FILES_RECORDED_MAX } from "../limits.ts";
-import { ignoreAbsence, isAbsence } from "./absence.ts";
+import { ignoreAbsence, isAbsence } from "../absence.ts";
 
 /** The real paths of the recorded files. @throws if the record exists, but cannot be read. */
 export async function readRecordedFiles(env: Environment): Promise<Set<string>> {

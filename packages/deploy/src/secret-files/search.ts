@@ -19,7 +19,7 @@ import {
 import type { Deployment } from "../deployment.ts";
 import { aborted } from "../errors.ts";
 import { SECRET_SEARCH_BYTES_MAX } from "../limits.ts";
-import { ignoreAbsence, isAbsence } from "./absence.ts";
+import { ignoreAbsence, isAbsence } from "../absence.ts";
 import { hasEnvName, recognize, type Secret } from "./recognize.ts";
 import { readRecordedFiles, recordOf } from "./record.ts";
 

@@ -1,6 +1,6 @@
 import type { Stats } from "node:fs";
 import { access, constants, lstat, readdir, stat } from "node:fs/promises";
-import { codeOf } from "@waggle/client/internal";
+import { isAbsence } from "../absence.ts";
 
 /** The result of scanning a local folder. */
 export interface FolderScan {
@@ -83,8 +83,7 @@ class FolderWalk {
     try {
       return await reading;
     } catch (error) {
-      const isGone = ["ENOENT", "ENOTDIR"].includes(codeOf(error));
-      if (!isGone) this.#unreadable ??= path.toString();
+      if (!isAbsence(error)) this.#unreadable ??= path.toString();
       return undefined;
     }
   }
