@@ -3,7 +3,7 @@ import { readdir } from "node:fs/promises";
 import { join, posix } from "node:path";
 import { LISTED_ENTRIES_MAX } from "../limits.ts";
 import type { GitFiles, TranslateOptions } from "../translation.ts";
-import { statIn } from "./paths.ts";
+import { ignoreInaccessible, statIn } from "./paths.ts";
 
 /** Files that keep or explain an empty folder in Git. */
 const PLACEHOLDER = /^(?:\.(?:git)?(?:keep|ignore)|\.gitattributes|readme(?:\.(?:md|txt|rst))?)$/i;
@@ -49,8 +49,8 @@ export class FolderContents {
       const stats = await statIn(path, name);
       if (stats?.isFile() === true || stats?.isSymbolicLink() === true) files.push(name);
       if (stats?.isDirectory() !== true || queue.length > LISTED_ENTRIES_MAX) continue;
-      // Only a container can have made a folder that this user may not read.
-      for (const child of (await readdir(join(path, name)).catch((): string[] => [])).sort()) {
+      const children = (await readdir(join(path, name)).catch(ignoreInaccessible)) ?? [];
+      for (const child of children.sort()) {
         if (!LITTER.test(child)) queue.push(posix.join(name, child));
       }
     }

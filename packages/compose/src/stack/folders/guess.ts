@@ -5,7 +5,7 @@ import { basename } from "node:path";
 import type { Mount } from "../../model/service.ts";
 import type { GitFiles } from "../translation.ts";
 import { type FolderContents, isContent } from "./contents.ts";
-import { tryStat } from "./paths.ts";
+import { ignoreInaccessible, tryStat } from "./paths.ts";
 
 /** Matches the names of folders that services fill, even if they come with some files. */
 const OUTPUT_NAME = /\b(?:uploads?|downloads|logs?|cache|tmp|backups?|letsencrypt)$/i;
@@ -49,7 +49,7 @@ async function resemblesData(
   { source = "", target = "" }: Mount,
   owner: number | undefined,
 ): Promise<boolean> {
-  const names = await readdir(source).catch(() => []);
+  const names = (await readdir(source).catch(ignoreInaccessible)) ?? [];
   if (names.every((name) => name.startsWith(".") && !isContent(name))) return true;
   if (CODE_NAME.test(basename(source))) return false;
   if (!names.some(isContent)) return true;

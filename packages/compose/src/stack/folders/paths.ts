@@ -8,6 +8,8 @@ import type { Path } from "../../tree.ts";
 import { FILE_NAME_LENGTH_MAX } from "../limits.ts";
 import { distinctName, serviceName } from "../text.ts";
 
+const INACCESSIBLE = new Set(["ENOENT", "ENOTDIR", "ELOOP", "ENAMETOOLONG", "EACCES", "EPERM"]);
+
 /** A relative bind mount of a service. */
 export interface RelativeMount {
   /** The service's key, such as `api`. */
@@ -77,14 +79,22 @@ export function isInside(folder: string, path: string): boolean {
   return (pathWithin(folder, path) ?? "") !== "";
 }
 
-/** Stats a path. An inaccessible path counts as missing: only a container can have made it so. */
+/**
+ * For `catch`: returns `undefined` if the path leads nowhere, or this user may not read it. Only a
+ * container can have made it so. Other errors, such as those of a disk, say nothing about the path.
+ */
+export function ignoreInaccessible(error: unknown): undefined {
+  if (!INACCESSIBLE.has((error as NodeJS.ErrnoException).code ?? "")) throw error;
+}
+
+/** Stats a path. An inaccessible path counts as missing. */
 export function tryStat(path: string): Promise<Stats | undefined> {
-  return stat(path).catch(() => undefined);
+  return stat(path).catch(ignoreInaccessible);
 }
 
 /** Stats an entry of a folder, or with an empty name the path itself. Follows only that link. */
 export function statIn(path: string, name: string): Promise<Stats | undefined> {
-  return name === "" ? tryStat(path) : lstat(join(path, name)).catch(() => undefined);
+  return name === "" ? tryStat(path) : lstat(join(path, name)).catch(ignoreInaccessible);
 }
 
 /**
@@ -92,7 +102,7 @@ export function statIn(path: string, name: string): Promise<Stats | undefined> {
  * not recorded as empty.
  */
 export async function holdsNoFile(folder: string): Promise<boolean> {
-  const entries = await readdir(folder, { withFileTypes: true }).catch(() => undefined);
+  const entries = await readdir(folder, { withFileTypes: true }).catch(ignoreInaccessible);
   if (entries?.every((entry) => entry.isDirectory()) !== true) return false;
   for (const { name } of entries) if (!(await holdsNoFile(join(folder, name)))) return false;
   return true;

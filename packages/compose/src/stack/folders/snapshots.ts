@@ -8,7 +8,7 @@ import { UNTRACKED_BYTES_MAX } from "../limits.ts";
 import type { FolderVolume } from "../translation.ts";
 import type { FolderContents } from "./contents.ts";
 import type { MountHistory } from "./history.ts";
-import { statIn, tryStat } from "./paths.ts";
+import { ignoreInaccessible, statIn, tryStat } from "./paths.ts";
 
 const DIGEST_LENGTH = 12;
 
@@ -84,11 +84,13 @@ function digestOf(lines: readonly string[]): string {
 
 async function contentOf(file: LocalFile): Promise<string> {
   try {
-    if (!file.stats.isFile()) return await readlink(file.path);
+    if (file.stats.isSymbolicLink()) return await readlink(file.path);
+    if (!file.stats.isFile()) return sizeAndTimeOf(file);
     const hash = createHash("sha256");
     for await (const part of createReadStream(file.path)) hash.update(part as Buffer);
     return hash.digest("hex");
-  } catch {
+  } catch (error) {
+    ignoreInaccessible(error);
     return sizeAndTimeOf(file);
   }
 }
