@@ -7,6 +7,7 @@ services:
     networks: [front, outer]
     ports: ["8010:80"]
     links: ["api:linked"]
+    external_links: [networks-api]
   api:
     <<: *server
     container_name: networks-api
