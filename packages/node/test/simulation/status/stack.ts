@@ -32,7 +32,7 @@ export interface ServiceSettings {
 
 export function drawServices(random: Random, hosts: number): ServiceSettings[] {
   const isTight = random.chance(0.35);
-  const host = () => `host-${random.range(1, hosts + 1)}`;
+  const host = () => `host-${1 + random.integer(hosts)}`;
   return Array.from({ length: random.range(2, 6) }, (_, at) => {
     const kinds = ["pinned", "unpinned", "manual", "auto", "auto", "auto"] as const;
     const kind = random.chance(0.5) ? random.pick(kinds) : undefined;

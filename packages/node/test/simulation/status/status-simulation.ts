@@ -142,8 +142,11 @@ class Trial {
       check(foundMs === 0, "lost data is gone", name);
       return;
     }
-    const errorMs = Math.abs(lostAtMs - foundMs - age * 1_000);
-    check(errorMs <= 1_000 + 2 * WRITE_INTERVAL_MS, "the lost writes are as predicted", name);
+    const lostMs = lostAtMs - foundMs;
+    // A copy may have arrived just before the loss, without the managers knowing of it yet.
+    const isLatest = lostMs <= 2 * WRITE_INTERVAL_MS;
+    const isPredicted = Math.abs(lostMs - age * 1_000) <= 1_000 + 2 * WRITE_INTERVAL_MS;
+    check(isPredicted || isLatest, "the lost writes are as predicted", `${name}: ${lostMs} ms`);
   }
 
   #hostsOf(service: string): Set<SimulatedHost> {

@@ -1,7 +1,7 @@
 // Which services the loss of each machine would interrupt, and whether they would come back.
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { groupBy, routePortsOf, routesOf } from "@waggle/swarm-state/internal";
-import { protectedVolumesOf } from "../../planner/failover/protected-volumes.ts";
+import { wouldBeReplaced } from "../../planner/failover/casualties.ts";
 import { Rehearsal } from "../../planner/failover/room.ts";
 import { serversAmong } from "../../planner/failover/stand-ins.ts";
 import { dependsOnLoad } from "../../planner/node-filters.ts";
@@ -101,9 +101,8 @@ async function fitsElsewhere({ view, pause }: StatusContext, task: Task): Promis
   return displace(task);
 }
 
-/** In a stack with automatic failover, the leader replaces a lost task under any restart policy. */
 function staysStopped(view: View, service: Service, task: Task): boolean {
-  return task.spec.restart.condition === "none" && protectedVolumesOf(view, service).length === 0;
+  return task.spec.restart.condition === "none" && !wouldBeReplaced(view, service, task);
 }
 
 /** If only one node serves routes, each service with a route depends on it. */

@@ -10,6 +10,7 @@ import {
 import { endedByItself, hasCompleted } from "../restart-policy.ts";
 import { isServer, lacksResult } from "../single-runs.ts";
 import { volumesOf } from "../volumes/consumers.ts";
+import { protectedVolumesOf } from "./protected-volumes.ts";
 
 /**
  * How the loss of a volume's node can have ended a task:
@@ -40,6 +41,16 @@ export function casualtyOf(
   // No fence has stopped it, so a script may still run, or have done its work.
   const isUndone = !lacksResult(task) && status.state !== "complete";
   return isUndone || isServer(service, task) ? "lost" : undefined;
+}
+
+/** Whether a task that runs now would be replaced under any restart policy, if its node were lost. */
+export function wouldBeReplaced(view: View, service: Service, task: Task): boolean {
+  const lost: Task = { ...task, stopCause: "node-down" };
+  return protectedVolumesOf(view, service).some(
+    (volume) =>
+      volume.nodeId === task.nodeId &&
+      casualtyOf(view, { service, task: lost }, volume) !== undefined,
+  );
 }
 
 function dependsOnVolume(view: View, { spec }: Service, { name }: Volume): boolean {
