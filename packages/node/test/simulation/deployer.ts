@@ -187,7 +187,9 @@ export class Deployer {
   }
 
   async #submit(control: ControlApi, order: DeployRequest): Promise<Deployment> {
-    const request = { ...order, timeoutMs: TIMEOUT_MS };
+    // A wish may be without the standby that an earlier one had.
+    const accept = ["standby-ends", ...(order.accept ?? [])];
+    const request = { ...order, accept, timeoutMs: TIMEOUT_MS };
     if (!this.#isAda) return control.deployStack(request);
     return (await control.writeAs({ caller: ADA, method: "deployStack", request })) as Deployment;
   }
