@@ -193,7 +193,7 @@ export interface StackOutageJson {
    * service is bound to one address, or also uses data or a device.
    */
   readonly NeedsHost?: boolean | undefined;
-  /** For `order`: nobody has chosen it. The service is a single replica that serves nobody. */
+  /** For `order`: it was inferred, because the single replica accepts no connections. */
   readonly IsWorker?: boolean | undefined;
 }
 

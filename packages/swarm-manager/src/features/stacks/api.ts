@@ -109,7 +109,7 @@ export interface StackOutage {
    * is bound to one address, or also has data or a device.
    */
   readonly needsHost?: boolean | undefined;
-  /** For `order`: nobody has chosen it. The service is a single replica that serves nobody. */
+  /** For `order`: it was inferred, because the single replica accepts no connections. */
   readonly isWorker?: boolean | undefined;
 }
 

@@ -1,5 +1,5 @@
-// A worker, such as a scheduler, serves nobody. So a new task beside its old one saves no request,
-// and does its work twice.
+// A worker, such as a scheduler, accepts no connections. So a new task beside its old one saves no
+// request, and does its work twice.
 import type { Service, Task, UpdateConfig, View } from "@waggle/swarm-state";
 import { INFERRED_ORDER_LABEL } from "@waggle/swarm-state/internal";
 import { mayStillRun } from "../task-predicates.ts";
