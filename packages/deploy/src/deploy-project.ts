@@ -130,6 +130,7 @@ export async function shipProject(
       Array.from(tasks, ([name, task]) => [name, { bundles: bundlesOf(task.ContainerSpec) }]),
     ),
     projectSources: project.translation.sources,
+    bases: requests.bases,
     leaveOut: filesToLeaveOut(project),
     secrets: project.model.secrets,
     onFallbackBuild: async (build) => deployment.requireAccepted(await secretsIn([build])),

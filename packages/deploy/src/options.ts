@@ -48,8 +48,8 @@ export interface DeployOptions extends ApplyOptions {
    */
   readonly message?: string | undefined;
   /**
-   * The services, such as `db`, that get the newest image of their tag although they have data or
-   * `pull_policy: missing`. `true` means all. Default: none.
+   * The services, such as `db`, that get the newest image of their tag, or of their build's base,
+   * although they have data or `pull_policy: missing`. `true` means all. Default: none.
    */
   readonly pull?: boolean | readonly string[] | undefined;
   /** What the managers do when a service fails. Default: `rollback`. */

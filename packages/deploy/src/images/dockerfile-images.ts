@@ -17,29 +17,84 @@ export function imagesOf(
 ): string[] {
   const images = new Set(/^#\s*syntax\s*=\s*(\S+)/im.exec(dockerfile)?.slice(1));
   const stages = new Set<string>();
-  const values = new Map<string, string>();
+  const values = globalArgumentsOf(dockerfile, args);
   const add = (word: string): void => {
     const name = expand(word, values);
     // A number is the index of a stage.
     if (!/^(?:\d*|scratch)$/.test(name) && !stages.has(name.toLowerCase())) images.add(name);
   };
-  let isInStage = false;
   for (const [instruction = "", ...words] of instructionsOf(dockerfile)) {
     if (/^FROM$/i.test(instruction)) {
       if (target && stages.has(target.toLowerCase())) break;
       const [image = "", , stage = ""] = words.filter((word) => !word.startsWith("--"));
       add(image);
       stages.add(stage.toLowerCase());
-      isInStage = true;
-    } else if (/^ARG$/i.test(instruction) && !isInStage) {
-      for (const [name = "", ...value] of words.map((word) => word.split("="))) {
-        values.set(name, args[name] ?? expand(value.join("="), values));
-      }
     } else {
       for (const word of words) add(/^--(?:mount=(?:.*,)?)?from=([^,]+)/.exec(word)?.[1] ?? "");
     }
   }
   return [...images];
+}
+
+/** The image on which the stage `target` is built, also through other stages. Default: the last. */
+export function baseImageOf(
+  dockerfile: string,
+  args: Readonly<Record<string, string>>,
+  target?: string,
+): string | undefined {
+  return firstFromOf(dockerfile, args, target)?.image;
+}
+
+/**
+ * Replaces the image of {@link baseImageOf}.
+ * @throws Error if its name is split over several lines.
+ */
+export function withBaseImage(
+  dockerfile: string,
+  args: Readonly<Record<string, string>>,
+  target: string | undefined,
+  image: string,
+): string {
+  const { word = "" } = firstFromOf(dockerfile, args, target) ?? {};
+  const from = String.raw`(?<=^\s*FROM(?:[\s\\]+--\S+)*[\s\\]+)${RegExp.escape(word)}(?![^\s\\])`;
+  const text = dockerfile.replace(new RegExp(from, "gim"), () => image);
+  if (baseImageOf(text, args, target) === image) return text;
+  throw new Error(`its base image cannot be kept. Write \`FROM ${word}\` on one line`);
+}
+
+/** The operand of the `FROM` with which the stage begins, as it is written and as it is meant. */
+function firstFromOf(
+  dockerfile: string,
+  args: Readonly<Record<string, string>>,
+  target: string | undefined,
+): { word: string; image: string } | undefined {
+  const values = globalArgumentsOf(dockerfile, args);
+  const stages = new Map<string, { word: string; image: string }>();
+  let last;
+  for (const words of instructionsOf(dockerfile)) {
+    if (!/^FROM$/i.test(words[0] ?? "")) continue;
+    const [, word = "", , stage] = words.filter((each) => !each.startsWith("--"));
+    const image = expand(word, values);
+    last = stages.get(image.toLowerCase()) ?? { word, image };
+    if (stage !== undefined) stages.set(stage.toLowerCase(), last);
+  }
+  return target ? stages.get(target.toLowerCase()) : last;
+}
+
+/** The values of the arguments before the first stage, which `FROM` can use. */
+function globalArgumentsOf(
+  dockerfile: string,
+  args: Readonly<Record<string, string>>,
+): Map<string, string> {
+  const values = new Map<string, string>();
+  for (const [instruction = "", ...words] of instructionsOf(dockerfile)) {
+    if (/^FROM$/i.test(instruction)) break;
+    if (!/^ARG$/i.test(instruction)) continue;
+    for (const [name = "", ...value] of words.map((word) => word.split("="))) {
+      values.set(name, args[name] ?? expand(value.join("="), values));
+    }
+  }
+  return values;
 }
 
 /**

@@ -4,6 +4,7 @@ import type { StackServiceJson, StackSpecJson, TaskSpecJson } from "@waggle/clie
 import type { Source, Translation } from "@waggle/compose/stack";
 import { DeployError } from "../errors.ts";
 import type { DeployOptions } from "../options.ts";
+import { BaseChoices } from "./base-choices.ts";
 import { missingDockerfileOf } from "./build-plan.ts";
 import type { BuildSource } from "./engines.ts";
 import {
@@ -34,6 +35,7 @@ export class ImageRequests {
   readonly draft: StackSpecJson;
   /** What has to be shipped. */
   readonly sources: readonly Source[];
+  readonly bases: BaseChoices;
   readonly #toSpec: Translation["toSpec"];
   readonly #deployed: DeployedImages;
   readonly #placeholders: ReadonlyMap<Source, string>;
@@ -74,6 +76,13 @@ export class ImageRequests {
     );
     const others = [...this.#placeholders].filter(([, text]) => named.get(text) === undefined);
     this.sources = [...this.#requests.values(), ...others.map(([source]) => source)];
+    const byText = new Map(Array.from(this.#placeholders, ([source, text]) => [text, source]));
+    const built = this.draft.Services.flatMap(({ Spec: spec }) => {
+      const source = byText.get(spec.TaskTemplate.ContainerSpec.Image);
+      if (source?.kind !== "build") return [];
+      return { build: source.name, spec, isPulled: pulled.has(spec.Name) };
+    });
+    this.bases = new BaseChoices(deployed, built);
   }
 
   /** Completes the stack with the references of `sources`. */
@@ -89,14 +98,17 @@ export class ImageRequests {
    */
   requireStillCurrent(now: DeployedImages): void {
     const uses = [...this.#requests.keys()];
-    for (const [use, { name, intent, current }] of this.#requests) {
-      const choice = chooseForTag(now, uses, use);
-      if (choice.intent !== "keep" || intent !== "keep" || choice.current === current) continue;
-      throw new DeployError(
-        "conflict",
-        `another deployment has given ${name} another image. Nothing changed. Deploy again.`,
-      );
-    }
+    const [, request] =
+      this.#requests.entries().find(([use, { intent, current }]) => {
+        const choice = chooseForTag(now, uses, use);
+        return choice.intent === "keep" && intent === "keep" && choice.current !== current;
+      }) ?? [];
+    const name = request?.name ?? this.bases.overtakenIn(now);
+    if (name === undefined) return;
+    throw new DeployError(
+      "conflict",
+      `another deployment has given ${name} another image. Nothing changed. Deploy again.`,
+    );
   }
 
   #complete(service: StackServiceJson, references: ReadonlyMap<Source, string>): StackServiceJson {
@@ -112,7 +124,8 @@ export class ImageRequests {
       return Image ? { ...task, ContainerSpec: { ...task.ContainerSpec, Image } } : task;
     };
     const [request, TaskTemplate] = [requestOf(Spec.TaskTemplate), complete(Spec.TaskTemplate)];
-    const { [PULL_POLICY_LABEL]: given, ...labels } = Spec.Labels ?? {};
+    const { [PULL_POLICY_LABEL]: given, ...others } = Spec.Labels ?? {};
+    const labels = { ...others, ...this.bases.labelsOf(Spec.Name) };
     const { Image: image } = TaskTemplate.ContainerSpec;
     let policy = given;
     if (request?.intent === "pull") {

@@ -1,4 +1,5 @@
 import { messageOf } from "@waggle/client/internal";
+import type { Build } from "@waggle/compose";
 import { BUILD_OUTPUT_CHARS_MAX } from "../limits.ts";
 import { loadBuildGraph, type BuildNode, buildsIn, contextsOf } from "./build-graph.ts";
 import { type BuildPlan, missingDockerfileOf } from "./build-plan.ts";
@@ -11,6 +12,7 @@ import {
   inspectImage,
   isSamePlatform,
 } from "./engines.ts";
+import { buildOnKeptBase } from "./kept-base.ts";
 import { pullBaseImages } from "./local-base-images.ts";
 import { repositoryOf, shipImage, shipLayers } from "./ship-image.ts";
 import { withCompleteImage } from "./complete-image.ts";
@@ -103,14 +105,19 @@ export async function chooseBuildTarget(
 /** Builds an image once in each Engine, and resolves to a name of it there. */
 function buildOnce(shipment: ImageShipContext, request: BuildRequest): Promise<string> {
   const key = `${request.node.source.name} ${request.engine.host}`;
-  const built = shipment.builds.getOrInsertComputed(key, () => runBuild(shipment, request));
-  return built;
+  return shipment.builds.getOrInsertComputed(key, async () => {
+    await buildBases(shipment, request);
+    return buildOnKeptBase(shipment, request, (build) => runBuild(shipment, request, build));
+  });
 }
 
-async function runBuild(shipment: ImageShipContext, request: BuildRequest): Promise<string> {
-  await buildBases(shipment, request);
+function runBuild(
+  shipment: ImageShipContext,
+  request: BuildRequest,
+  build: Build,
+): Promise<string> {
   const { node, engine, platform, onUnpacking } = request;
-  const { name, build, image } = node.source;
+  const { name, image } = node.source;
   const onManager = engine.host === undefined;
   const { builders, signal } = shipment;
   shipment.emit({ type: "building", source: name, onManager });

@@ -73,6 +73,12 @@ export function hasData({ volumes }: DeployedImages, spec: ServiceSpecJson): boo
   );
 }
 
+/** Whether two services write to the same volume or host path. */
+export function sharesData(spec: ServiceSpecJson, other: ServiceSpecJson): boolean {
+  const sources = new Set(dataMountsOf(spec).flatMap(({ Source }) => Source ?? []));
+  return dataMountsOf(other).some(({ Source = "" }) => sources.has(Source));
+}
+
 /** Whether a policy has Compose ask the registry although it has the image. */
 export function refreshes(pullPolicy: string | undefined): boolean {
   return /^(?:always|refresh|daily|weekly|every_.*)$/.test(pullPolicy ?? "");
@@ -81,12 +87,10 @@ export function refreshes(pullPolicy: string | undefined): boolean {
 /** The tag's image in the user's service, or in the one whose data it takes over. */
 function ownImageOf(deployed: DeployedImages, user: TagUser): string | undefined {
   const [{ services }, { spec, image }] = [deployed, user];
-  const sources = new Set(dataMountsOf(spec).flatMap(({ Source }) => Source ?? []));
-  const sharesData = (other: ServiceSpecJson): boolean =>
-    dataMountsOf(other).some(({ Source = "" }) => sources.has(Source));
+  const sharers = services.filter((other) => sharesData(spec, other));
   const imageOf = (service: ServiceSpecJson) => imageUnderTag(service, image) ?? [];
   const [own] = services.filter(({ Name }) => Name === spec.Name).flatMap(imageOf);
-  return own ?? lastImageOf(deployed, user) ?? services.filter(sharesData).flatMap(imageOf)[0];
+  return own ?? lastImageOf(deployed, user) ?? sharers.flatMap(imageOf)[0];
 }
 
 /** For a service that is not deployed: the tag's image that has written the data which it gets. */

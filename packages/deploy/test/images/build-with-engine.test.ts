@@ -2,7 +2,7 @@ import { Readable } from "node:stream";
 import type { Client } from "@waggle/client";
 import { expect, test } from "vitest";
 import { buildWithEngine } from "../../src/images/build-with-engine.ts";
-import { imagesOf } from "../../src/images/dockerfile-images.ts";
+import { baseImageOf, imagesOf, withBaseImage } from "../../src/images/dockerfile-images.ts";
 import type { ImageShipContext } from "../../src/images/engines.ts";
 import { folderWith } from "../shipping.ts";
 
@@ -70,6 +70,21 @@ test("the images of a Dockerfile include those behind arguments, copies and moun
     "c.test/data",
     "7.eu.test/other",
   ]);
+});
+
+test.each([
+  ["FROM tool AS build\nFROM @\nCOPY --from=build / /", "db", undefined],
+  ["ARG TAG=1\r\nfrom @ AS Root\r\nFROM root\r\nRUN echo FROM db:$TAG", "db:$TAG", undefined],
+  ["FROM --platform=linux/amd64 \\\n  @\\\n  AS one\nFROM db-tools AS two", "db", "one"],
+  ["ARG TAG=1\nFROM @", '"db:${TAG}"', undefined],
+])("in %j, the base %s can be replaced", (template, word, target) => {
+  const dockerfile = template.replace("@", () => word);
+  expect(baseImageOf(dockerfile, {}, target)).toMatch(/^db(?::1)?$/);
+  expect(withBaseImage(dockerfile, {}, target, "new")).toBe(template.replace("@", "new"));
+});
+
+test("a base whose name is split over two lines is not left as it is", () => {
+  expect(() => withBaseImage("FROM d\\\nb", {}, undefined, "new")).toThrow("`FROM db` on one line");
 });
 
 test("the user's Engine gets all logins, and a manager only those of the build's images", async () => {

@@ -18,6 +18,7 @@ const DERIVED: Readonly<Record<string, string>> = {
   "waggle.empty-folders": "the list of its empty folders",
   "waggle.inferred-order": "how its update order is chosen",
   "waggle.folder-snapshots": "the record of the local files of its volumes",
+  "waggle.base-image": "the record of its base image",
   "waggle.may-complete": "whether it may exit after a one-time setup",
 };
 

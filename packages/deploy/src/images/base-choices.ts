@@ -1,0 +1,74 @@
+// A database that is built `FROM` a tag would be upgraded by each builder that lacks the old base.
+// So a built service with data records the digest of its base, and keeps it until the user pulls.
+import type { ServiceSpecJson } from "@waggle/client";
+import { type DeployedImages, hasData, sharesData } from "./tag-users.ts";
+
+/** The base of the service's image, as `TAG@DIGEST`. */
+const BASE_IMAGE_LABEL = "waggle.base-image";
+
+/** A service that runs the image of a build. */
+export interface BuildUser {
+  /** The name of the build's source. */
+  readonly build: string;
+  readonly spec: ServiceSpecJson;
+  /** Whether the option `pull` names it. */
+  readonly isPulled: boolean;
+}
+
+/** What the services of a build need of its base. */
+export interface BaseChoice {
+  readonly hasData: boolean;
+  readonly isPulled: boolean;
+  /** The bases on which their data were written, as `TAG@DIGEST`. */
+  readonly current: readonly string[];
+}
+
+/** The bases of the builds of one deployment. */
+export class BaseChoices {
+  readonly #deployed: DeployedImages;
+  readonly #users: readonly BuildUser[];
+  readonly #used = new Map<string, string>();
+
+  constructor(deployed: DeployedImages, users: readonly BuildUser[]) {
+    this.#deployed = deployed;
+    this.#users = users;
+  }
+
+  of(build: string): BaseChoice {
+    const users = this.#users.filter((user) => user.build === build);
+    const owners = users.filter(({ spec }) => hasData(this.#deployed, spec));
+    return {
+      hasData: owners.length > 0,
+      isPulled: owners.some(({ isPulled }) => isPulled),
+      current: owners.flatMap(({ spec }) => recordedFor(this.#deployed, spec)),
+    };
+  }
+
+  /** Notes the base that a build has used. */
+  record(build: string, base: string): void {
+    this.#used.set(build, base);
+  }
+
+  /** The labels that keep the base of a service for the next deployment. */
+  labelsOf(service: string | undefined): Record<string, string> {
+    const user = this.#users.find(({ spec }) => spec.Name === service);
+    const base = user && this.#used.get(user.build);
+    return base === undefined ? {} : { [BASE_IMAGE_LABEL]: base };
+  }
+
+  /** A service that would go back to its earlier base, since another deployment has pulled. */
+  overtakenIn(now: DeployedImages): string | undefined {
+    return this.#users.find(({ build, spec }) => {
+      const [[before], [after]] = [recordedFor(this.#deployed, spec), recordedFor(now, spec)];
+      return before !== undefined && before === this.#used.get(build) && after !== before;
+    })?.spec.Name;
+  }
+}
+
+/** The base of the service, and then those of the services whose data it mounts. */
+function recordedFor({ services }: DeployedImages, spec: ServiceSpecJson): string[] {
+  return [
+    ...services.filter(({ Name }) => Name === spec.Name),
+    ...services.filter((other) => sharesData(spec, other)),
+  ].flatMap(({ Labels }) => Labels?.[BASE_IMAGE_LABEL] ?? []);
+}
