@@ -19,6 +19,8 @@ export interface Host {
   readonly directory: string;
   /** Path of the Engine's socket, reachable from everywhere on the machine. */
   readonly engineSocket: string;
+  /** Whether the option `ownFiles` names it. If not, its `/etc` is the machine's. */
+  readonly hasOwnFiles: boolean;
 
   /**
    * The argv that runs a program on this host, for `spawn` and its like. The child's pid is the
@@ -113,6 +115,7 @@ export function createHost(parts: HostParts): Host {
     address: namespaces.address,
     directory: join(root, "files"),
     engineSocket,
+    hasOwnFiles: namespaces.mounts !== undefined,
     command: (argv) => enter(namespaces, argv),
     run: (argv, options) => runCommand(enter(namespaces, argv), options),
     docker: (args, { env, ...options } = {}) =>

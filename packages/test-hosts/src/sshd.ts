@@ -38,8 +38,13 @@ export interface SshAccess {
 /**
  * Starts sshd on hosts that have `ownFiles`, and lets the laptop log in by their names: as `root`,
  * as `deploy`, who may use sudo, and as `guest`, who may not.
+ * @throws TypeError if a server has the machine's `/etc`, whose users this would change.
  */
 export async function setUpSsh(laptop: Host, servers: readonly Host[]): Promise<SshAccess> {
+  const shared = servers.find(({ hasOwnFiles }) => !hasOwnFiles);
+  if (shared !== undefined) {
+    throw new TypeError(`name ${shared.name} in the option ownFiles; ssh was not set up`);
+  }
   const inHome = (...path: string[]): string => join(laptop.directory, ...path);
   await mkdir(inHome("bin"));
   for (const key of ["key", "host-key"]) {
