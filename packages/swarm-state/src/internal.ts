@@ -34,6 +34,7 @@ export {
   SESSION_MESSAGE_BYTES_MAX,
   WAITING_MESSAGES_MAX,
 } from "./swarm/limits.ts";
+export { SHORT_TEXT_MAX } from "./core/limits.ts";
 export {
   dataPathOf,
   type HostPath,
@@ -72,6 +73,7 @@ export {
   COMPOSE_LABEL,
   followsCompose,
   IMAGE_LABEL,
+  BASE_IMAGE_LABEL,
   INFERRED_ORDER_LABEL,
   mayComplete,
   PULL_POLICY_LABEL,

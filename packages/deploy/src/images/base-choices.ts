@@ -1,10 +1,8 @@
 // A database that is built `FROM` a tag would be upgraded by each builder that lacks the old base.
 // So a built service with data records the digest of its base, and keeps it until the user pulls.
 import type { ServiceSpecJson } from "@waggle/client";
-import { type DeployedImages, hasData, sharesData } from "./tag-users.ts";
-
-/** The base of the service's image, as `TAG@DIGEST`. */
-const BASE_IMAGE_LABEL = "waggle.base-image";
+import { isFromRegistry } from "./image-names.ts";
+import { BASE_IMAGE_LABEL, type DeployedImages, hasData, ownImageOf } from "./tag-users.ts";
 
 /** A service that runs the image of a build. */
 export interface BuildUser {
@@ -19,8 +17,8 @@ export interface BuildUser {
 export interface BaseChoice {
   readonly hasData: boolean;
   readonly isPulled: boolean;
-  /** The bases on which their data were written, as `TAG@DIGEST`. */
-  readonly current: readonly string[];
+  /** The tag's image on which their data were written, as `TAG@DIGEST`. */
+  readonly kept: string | undefined;
 }
 
 /** The bases of the builds of one deployment. */
@@ -34,13 +32,16 @@ export class BaseChoices {
     this.#users = users;
   }
 
-  of(build: string): BaseChoice {
+  /** @param image - The tag on which the build is based. */
+  of(build: string, image: string): BaseChoice {
     const users = this.#users.filter((user) => user.build === build);
     const owners = users.filter(({ spec }) => hasData(this.#deployed, spec));
     return {
       hasData: owners.length > 0,
       isPulled: owners.some(({ isPulled }) => isPulled),
-      current: owners.flatMap(({ spec }) => recordedFor(this.#deployed, spec)),
+      kept: owners
+        .map(({ spec }) => ownImageOf(this.#deployed, { spec, image }))
+        .find(isFromRegistry),
     };
   }
 
@@ -59,16 +60,10 @@ export class BaseChoices {
   /** A service that would go back to its earlier base, since another deployment has pulled. */
   overtakenIn(now: DeployedImages): string | undefined {
     return this.#users.find(({ build, spec }) => {
-      const [[before], [after]] = [recordedFor(this.#deployed, spec), recordedFor(now, spec)];
-      return before !== undefined && before === this.#used.get(build) && after !== before;
+      const image = this.#used.get(build);
+      if (image === undefined || ownImageOf(this.#deployed, { spec, image }) !== image)
+        return false;
+      return (ownImageOf(now, { spec, image }) ?? image) !== image;
     })?.spec.Name;
   }
-}
-
-/** The base of the service, and then those of the services whose data it mounts. */
-function recordedFor({ services }: DeployedImages, spec: ServiceSpecJson): string[] {
-  return [
-    ...services.filter(({ Name }) => Name === spec.Name),
-    ...services.filter((other) => sharesData(spec, other)),
-  ].flatMap(({ Labels }) => Labels?.[BASE_IMAGE_LABEL] ?? []);
 }

@@ -10,7 +10,7 @@ import { readDockerfile } from "./build-with-engine.ts";
 import { credentialsFor, encodeHeader } from "./credentials.ts";
 import { baseImageOf, withBaseImage } from "./dockerfile-images.ts";
 import { type Engine, findImage, type ImageShipContext, inspectImage } from "./engines.ts";
-import { isSameRepository, isSameTag } from "./image-names.ts";
+import { isSameRepository } from "./image-names.ts";
 import { ImageLookups } from "./registry-lookup.ts";
 
 /** Builds an image, and resolves to a name of it in the Engine. */
@@ -34,8 +34,7 @@ export async function buildOnKeptBase(
   const tag = bases && (await baseTagOf(node));
   if (bases === undefined || tag === undefined) return run(build);
   const base = { shipment, engine, tag };
-  const { hasData, isPulled, current } = bases.of(name);
-  const kept = current.find((each) => isSameTag(each, tag));
+  const { hasData, isPulled, kept } = bases.of(name, tag);
   const pull = build.pull === true || (isPulled && kept !== undefined);
   if (kept !== undefined && !pull) {
     bases.record(name, kept);

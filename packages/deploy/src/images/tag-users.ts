@@ -3,6 +3,9 @@
 import type { MountJson, PinnedVolumeJson, ServiceSpecJson } from "@waggle/client";
 import { isFromRegistry, isSameTag, isUploaded } from "./image-names.ts";
 
+/** The base of a built service with data, as `TAG@DIGEST`. */
+export const BASE_IMAGE_LABEL = "waggle.base-image";
+
 /** What a stack has before a deployment. */
 export interface DeployedImages {
   readonly services: readonly ServiceSpecJson[];
@@ -73,30 +76,33 @@ export function hasData({ volumes }: DeployedImages, spec: ServiceSpecJson): boo
   );
 }
 
-/** Whether two services write to the same volume or host path. */
-export function sharesData(spec: ServiceSpecJson, other: ServiceSpecJson): boolean {
-  const sources = new Set(dataMountsOf(spec).flatMap(({ Source }) => Source ?? []));
-  return dataMountsOf(other).some(({ Source = "" }) => sources.has(Source));
-}
-
 /** Whether a policy has Compose ask the registry although it has the image. */
 export function refreshes(pullPolicy: string | undefined): boolean {
   return /^(?:always|refresh|daily|weekly|every_.*)$/.test(pullPolicy ?? "");
 }
 
-/** The tag's image in the user's service, or in the one whose data it takes over. */
-function ownImageOf(deployed: DeployedImages, user: TagUser): string | undefined {
+/**
+ * The tag's image in the user's service, or in the one whose data it takes over. That service may
+ * also be built on it.
+ */
+export function ownImageOf(
+  deployed: DeployedImages,
+  user: Pick<TagUser, "spec" | "image">,
+): string | undefined {
   const [{ services }, { spec, image }] = [deployed, user];
-  const sharers = services.filter((other) => sharesData(spec, other));
-  const imageOf = (service: ServiceSpecJson) => imageUnderTag(service, image) ?? [];
+  const sources = new Set(dataMountsOf(spec).flatMap(({ Source }) => Source ?? []));
+  const sharesData = (other: ServiceSpecJson): boolean =>
+    dataMountsOf(other).some(({ Source = "" }) => sources.has(Source));
+  const imageOf = (service: ServiceSpecJson) =>
+    baseUnderTag(service, image) ?? imageUnderTag(service, image) ?? [];
   const [own] = services.filter(({ Name }) => Name === spec.Name).flatMap(imageOf);
-  return own ?? lastImageOf(deployed, user) ?? sharers.flatMap(imageOf)[0];
+  return own ?? lastImageOf(deployed, user) ?? services.filter(sharesData).flatMap(imageOf)[0];
 }
 
 /** For a service that is not deployed: the tag's image that has written the data which it gets. */
 function lastImageOf(
   { services, volumes }: DeployedImages,
-  { spec, image }: TagUser,
+  { spec, image }: Pick<TagUser, "spec" | "image">,
 ): string | undefined {
   if (services.some(({ Name }) => Name === spec.Name)) return undefined;
   const sources = dataMountsOf(spec).map(({ Source }) => Source);
@@ -116,6 +122,11 @@ function imageUnderTag({ Labels, TaskTemplate }: ServiceSpecJson, tag: string): 
   const { Image } = TaskTemplate.ContainerSpec;
   const given = isUploaded(Image) ? (Labels?.["com.docker.stack.image"] ?? "") : Image;
   return isSameTag(given, tag) ? Image : undefined;
+}
+
+function baseUnderTag({ Labels }: ServiceSpecJson, tag: string): string | undefined {
+  const base = Labels?.[BASE_IMAGE_LABEL];
+  return base !== undefined && isSameTag(base, tag) ? base : undefined;
 }
 
 function dataMountsOf({ TaskTemplate }: ServiceSpecJson): MountJson[] {

@@ -18,17 +18,25 @@ function choicesFor(deployed: ServiceSpecJson, ...specs: ServiceSpecJson[]): Bas
 }
 
 test("the base follows the data to a renamed service, and to no other", () => {
-  const baseOf = (spec: ServiceSpecJson) => choicesFor(service("db", "rows", OLD), spec).of("db");
-  expect(baseOf(service("renamed", "rows")).current).toEqual([OLD]);
-  expect(baseOf(service("other", "files")).current).toEqual([]);
-  expect(baseOf(service("db"))).toEqual({ hasData: false, isPulled: false, current: [] });
+  const baseOf = (spec: ServiceSpecJson) =>
+    choicesFor(service("db", "rows", OLD), spec).of("db", "db");
+  expect(baseOf(service("renamed", "rows")).kept).toBe(OLD);
+  expect(baseOf(service("other", "files")).kept).toBeUndefined();
+  expect(baseOf(service("db"))).toEqual({ hasData: false, isPulled: false, kept: undefined });
+});
+
+test("a service that gets a Dockerfile is built on the image that it ran", () => {
+  const before = service("db", "rows");
+  const ContainerSpec = { ...before.TaskTemplate.ContainerSpec, Image: OLD };
+  const choices = choicesFor({ ...before, TaskTemplate: { ContainerSpec } }, before);
+  expect([choices.of("db", "db").kept, choices.of("db", "db:2").kept]).toEqual([OLD, undefined]);
 });
 
 test("pulling a tool with the same build does not upgrade the database", () => {
   const choices = choicesFor(service("db", "rows", OLD), service("db", "rows"), service("pulled"));
-  expect(choices.of("db")).toMatchObject({
+  expect(choices.of("db", "db")).toMatchObject({
     isPulled: false,
-    current: expect.arrayContaining([OLD]) as string[],
+    kept: OLD,
   });
 });
 

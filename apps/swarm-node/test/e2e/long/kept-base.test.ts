@@ -22,10 +22,7 @@ describe("after the tag of a base has moved", { tags: ["engines", "registry"] },
     await Promise.all([loadTestImage(swarm.hosts.all), swarm.start()]);
     registry = await startRegistry(swarm.machines[0]!.host);
   });
-  afterAll(async () => {
-    await registry[Symbol.asyncDispose]();
-    await swarm.close();
-  });
+  afterAll(() => swarm.close());
 
   async function setup(name: string, builder: "manager" | "buildx") {
     const { host, node } = swarm.machines[0]!;
@@ -81,6 +78,9 @@ describe("after the tag of a base has moved", { tags: ["engines", "registry"] },
     expect(await deploy("b")).toEqual(["db 1 b", "own 1 b", "web 2 b"]);
     await publish(3);
     expect(await deploy("b", ["db"])).toEqual(["db 3 b", "own 1 b", "web 3 b"]);
+    await publish(4);
+    await swarm.machines[0]!.node.client.stacks.remove(`by-${builder}`);
+    expect((await deploy("c"))[0]).toBe("db 3 c");
   }
 
   const TITLE = "a service with data gets new code on its old base, until it is pulled";

@@ -35,6 +35,17 @@ test("data remember the registry's image that has used them last, beyond their s
   expect(lastImages("rows")).toEqual([{ service: "store", image: imageOf("3") }]);
 });
 
+test("data remember the base of a built image, unless its label is too long for that", async () => {
+  const base = `redis@sha256:${"1".repeat(64)}`;
+  for (const label of [base, base.repeat(20)]) {
+    const labels = { "waggle.pin-volumes": "true", "waggle.base-image": label };
+    await staged.deploy(stack([app("db", "1", [named("rows")], { labels })]));
+    await staged.pass(120_000);
+    const { lastImages } = volumeNamed(staged.swarm.store.view(), "rows")!;
+    expect(lastImages).toEqual([{ service: "db", image: base }]);
+  }
+});
+
 describe("a VOLUME of the image", () => {
   const update = { ...DEFAULT_UPDATE_CONFIG, order: "start-first" } as const;
   const redis = (version: string, more = {}) =>

@@ -17,6 +17,9 @@ export function followsCompose({ labels }: { readonly labels: Labels }): boolean
 /** The label with the name of a service's image, as its Compose file has it. */
 export const IMAGE_LABEL = "com.docker.stack.image";
 
+/** The label with the base image of a built service with data, as `TAG@DIGEST`. */
+export const BASE_IMAGE_LABEL = "waggle.base-image";
+
 /** The label with the `pull_policy` of a service, if that is `missing` or `never`. */
 export const PULL_POLICY_LABEL = "waggle.pull-policy";
 

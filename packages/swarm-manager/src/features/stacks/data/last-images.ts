@@ -3,7 +3,9 @@
 import type { LastImage, Stack, Transaction } from "@waggle/swarm-state";
 import { volumeNamed } from "@waggle/swarm-state";
 import {
+  BASE_IMAGE_LABEL,
   imageRepository,
+  SHORT_TEXT_MAX,
   storedImageDigest,
   swarmStateVersion,
 } from "@waggle/swarm-state/internal";
@@ -14,8 +16,8 @@ import { LAST_IMAGES_MAX, STEPS_PER_TRANSACTION_MAX } from "../limits.ts";
 import { dataLocationsOf } from "./data-locations.ts";
 
 /**
- * Records the registry images of the stack's services in the pins of their data. Returns whether
- * it has written any; then more may be left.
+ * Records the registry images of the stack's services, or the bases of their builds, in the pins of
+ * their data. Returns whether it has written any; then more may be left.
  */
 export function recordLastImages(tx: Transaction, { deployment }: Stack): boolean {
   if (swarmStateVersion(tx) < 21) return false;
@@ -27,7 +29,12 @@ export function recordLastImages(tx: Transaction, { deployment }: Stack): boolea
     const current = users
       .flatMap(({ service }) => tx.byName("service", service.name)?.spec ?? [])
       .filter((spec) => !isJob(spec))
-      .map(({ name: service, task }) => ({ service, image: task.container.image }));
+      .map(({ name: service, labels, task }) => ({
+        service,
+        image: labels[BASE_IMAGE_LABEL] ?? task.container.image,
+      }))
+      // Users can write the label.
+      .filter(({ image }) => image.length <= SHORT_TEXT_MAX);
     const { lastImages: before = [] } = volume;
     const others = before.filter((old) => !current.some((each) => replaces(each, old)));
     const lastImages = [...current.filter(isFromRegistry), ...others].slice(0, LAST_IMAGES_MAX);
