@@ -44,7 +44,10 @@ export async function deployProject(
   const translated = await translate(deployment, project);
   const images = new ImageRequests(translated.translation, translated.deployed, options.pull);
   const spec = await shipProject(deployment, translated, images);
-  const ownHazards = blankVariableHazards(project, translated.deployed.services, spec);
+  const running = { services: translated.deployed.services, configs: client.configs };
+  const ownHazards = await repeatWhileDown(deployment, () =>
+    blankVariableHazards(project, running, spec),
+  );
   const source = await reading;
   const timeout = timeoutMs === undefined ? undefined : Math.round(timeoutMs * 1e6);
   const request = { Spec: spec, OnFailure: onFailure, Timeout: timeout };

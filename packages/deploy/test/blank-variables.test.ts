@@ -1,6 +1,7 @@
 import { mkdtempDisposable, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { FileJson } from "@waggle/client";
 import { loadProject } from "@waggle/compose";
 import { translateProject } from "@waggle/compose/stack";
 import { expect, test } from "vitest";
@@ -20,8 +21,15 @@ async function read(keys: string, env: Record<string, string>) {
 
 async function hazardsOf(keys: string, before: Record<string, string>, after: typeof before) {
   const [old, next] = [await read(keys, before), await read(keys, after)];
-  const running = old.spec.Services.map(({ Spec }) => Spec);
-  return blankVariableHazards(next.project, running, next.spec).map(({ Message }) => Message);
+  const services = old.spec.Services.map(({ Spec }) => Spec);
+  const inspect = (name: string) =>
+    Promise.resolve({ Spec: old.spec.Configs?.find(({ Name }) => Name === name) } as FileJson);
+  const hazards = await blankVariableHazards(
+    next.project,
+    { services, configs: { inspect } },
+    next.spec,
+  );
+  return hazards.map(({ Message }) => Message);
 }
 
 test.each([
@@ -30,6 +38,7 @@ test.each([
   ["environment: { DSN: '${URL}' }", "the variable DSN"],
   ['command: redis-server --requirepass "${PW}" --save 60', "the command"],
   ["command: [redis-server, --requirepass, '${PW}']", "the command"],
+  ["configs: [a]\nconfigs: { a: { content: 'requirepass ${PW}' } }", "the config a"],
 ])("%s loses its password", async (keys, place) => {
   for (const env of [{}, { PW: "" }] as Record<string, string>[]) {
     expect(await hazardsOf(keys, { PW: "secret" }, env)).toEqual([
