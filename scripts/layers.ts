@@ -46,8 +46,8 @@ const app: Layers = [
 ];
 
 const deploy: Layers = [
-  ["deploy-client.ts", "errors.ts", "events.ts", "limits.ts"],
-  "options.ts",
+  ["absence.ts", "deploy-client.ts", "errors.ts", "events.ts", "limits.ts"],
+  ["options.ts", "source-failure.ts"],
   "hazards.ts",
   "deployment.ts",
   ["blank-variables.ts", "git.ts", "task-output.ts"],

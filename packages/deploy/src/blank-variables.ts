@@ -17,7 +17,7 @@ export interface RunningStack {
   readonly configs: Pick<Client["configs"], "inspect">;
 }
 
-/** Finds the variables, commands and configs that lose a part to an empty variable of the project. */
+/** Finds the variables, commands and configs that lose a part to an empty variable. */
 export async function blankVariableHazards(
   { blanks = [] }: Pick<Project, "blanks">,
   running: RunningStack,

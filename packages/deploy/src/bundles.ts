@@ -58,7 +58,7 @@ export async function shipFolder(shipment: ShipContext, source: FolderSource): P
   return (await upload.finish(config, layers)).digest;
 }
 
-/** Says how a bundle differs from its folder. For a deployed service, a machine says so once. */
+/** Reports how a bundle differs from its folder. A deployed service gets each notice only once. */
 function notifyOnce(
   shipment: ShipContext,
   { name }: FolderSource,

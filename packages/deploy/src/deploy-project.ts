@@ -133,7 +133,6 @@ export async function shipProject(
       Array.from(tasks, ([name, task]) => [name, { bundles: bundlesOf(task.ContainerSpec) }]),
     ),
     projectSources: project.translation.sources,
-    bases: requests.bases,
     leaveOut: filesToLeaveOut(project),
     secrets: project.model.secrets,
     onFallbackBuild: async (build) => deployment.requireAccepted(await secretsIn([build])),
@@ -142,7 +141,7 @@ export async function shipProject(
     onConfig: (image, config) => images.configs.set(image, config),
   };
   // If the manager dies, the next one of the context gets the layers that it lacks.
-  const ship = () => shipSources(requests.sources, shipping, images);
+  const ship = () => shipSources(requests.sources, { ...shipping, bases: requests.bases }, images);
   const spec = requests.toSpec(await repeatWhileDown(deployment, ship));
   await requireSharedVolumes(deployment, project.translation.volumesFrom, {
     spec,

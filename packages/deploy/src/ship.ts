@@ -17,7 +17,7 @@ import { failureOf } from "./source-failure.ts";
  */
 export async function shipSources(
   sources: readonly Source[],
-  options: ShipOptions,
+  options: ShipOptions & Pick<ImageShipContext, "bases">,
   details?: ImageDetails,
 ): Promise<Map<Source, string>> {
   const stop = new AbortController();

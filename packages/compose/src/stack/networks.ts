@@ -12,7 +12,7 @@ const OPTIONS = new Set(["encrypted", "com.docker.network.driver.mtu"]);
 
 const BRIDGE_OPTION = /^com\.docker\.network\.(?:bridge\.)?/;
 
-/** The options of a bridge that decide who reaches whom, as `NAME=VALUE`, and their advice. */
+/** The bridge options that restrict connections, as `NAME=VALUE`, with the advice for each. */
 const TRAFFIC_OPTIONS: readonly (readonly [option: RegExp, advice: string])[] = [
   [/^host_binding_ipv4=/, "write the address in each port, such as 127.0.0.1:8080:80"],
   [/^enable_icc=(?:false|f|0)$/i, "give each service a network of its own"],

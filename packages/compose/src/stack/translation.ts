@@ -62,7 +62,7 @@ export interface DeployedResources {
   readonly volumes: readonly Pick<PinnedVolumeJson, "Name" | "Node" | "Since">[];
 }
 
-/** What Git knows of a folder or file. Names are relative to it, so that of a file is empty. */
+/** What Git knows of a folder or file. Names are relative to it. A single file has the name "". */
 export interface GitFiles {
   readonly tracked: readonly string[];
   /** What Git neither tracks nor ignores. */

@@ -2,7 +2,6 @@ import type { Clock } from "@waggle/client";
 import type { ComposeModel } from "@waggle/compose";
 import type { Source } from "@waggle/compose/stack";
 import type { Deployment } from "../deployment.ts";
-import type { BaseChoices } from "../images/base-choices.ts";
 import type { BlobLocks } from "./blob-locks.ts";
 import type { DigestCache } from "./digest-cache.ts";
 
@@ -27,8 +26,6 @@ export interface ShipOptions extends Deployment {
   readonly clock?: Clock | undefined;
   /** All sources of the project. A build may need the image of one that is not shipped. */
   readonly projectSources?: readonly Source[] | undefined;
-  /** Which builds keep their base image. Without it, none does. */
-  readonly bases?: BaseChoices | undefined;
   /** Absolute paths that no bundle may contain, such as the files of secrets. */
   readonly leaveOut?: readonly string[] | undefined;
   /** The secrets of the Compose model, for builds that use them. */

@@ -61,9 +61,9 @@ export class BaseChoices {
   overtakenIn(now: DeployedImages): string | undefined {
     return this.#users.find(({ build, spec }) => {
       const image = this.#used.get(build);
-      if (image === undefined || ownImageOf(this.#deployed, { spec, image }) !== image)
-        return false;
-      return (ownImageOf(now, { spec, image }) ?? image) !== image;
+      if (image === undefined) return false;
+      const wasKept = ownImageOf(this.#deployed, { spec, image }) === image;
+      return wasKept && (ownImageOf(now, { spec, image }) ?? image) !== image;
     })?.spec.Name;
   }
 }

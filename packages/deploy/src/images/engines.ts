@@ -9,6 +9,7 @@ import type { Source } from "@waggle/compose/stack";
 import type { ImageConfig, ShipContext } from "../artifacts/ship-context.ts";
 import type { Deployment } from "../deployment.ts";
 import { DOCKER_RESPONSE_TIMEOUT_MS, ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
+import type { BaseChoices } from "./base-choices.ts";
 import { runProgram, dockerHost } from "./docker-cli.ts";
 import { duplexOf } from "./duplex.ts";
 import type { ImageLookups } from "./registry-lookup.ts";
@@ -217,6 +218,8 @@ export interface ImageShipContext extends ShipContext {
   readonly builds: Map<string, Promise<string>>;
   /** The lookups in registries, by image and login. */
   readonly lookups: Map<string, ImageLookups>;
+  /** Which builds keep their base image. Without it, none does. */
+  readonly bases?: BaseChoices | undefined;
 }
 
 export function createBuilders({ client, env }: Deployment): Builders {

@@ -43,7 +43,7 @@ export function casualtyOf(
   return isUndone || isServer(service, task) ? "lost" : undefined;
 }
 
-/** Whether a task that runs now would be replaced under any restart policy, if its node were lost. */
+/** Whether a running task would be replaced under any restart policy, if its node were lost. */
 export function wouldBeReplaced(view: View, service: Service, task: Task): boolean {
   const lost: Task = { ...task, stopCause: "node-down" };
   return protectedVolumesOf(view, service).some(
