@@ -51,7 +51,8 @@ it.each(
   let operands = 0;
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
     const option = command.options.find(({ short, long }) => [short, long].includes(word));
-    if (option?.required === true) words.shift();
+    const hasValue = option?.optional === true && words[0]?.startsWith("-") === false;
+    if (option?.required === true || hasValue) words.shift();
     if (option !== undefined || word === "--help") continue;
     expect(word).not.toMatch(/^-./);
     operands++;
