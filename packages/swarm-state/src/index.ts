@@ -199,6 +199,7 @@ export type {
   TaskPort,
   TerminalSize,
 } from "./swarm/ports/task-access.ts";
+export type { ImageRequest } from "./swarm/ports/image-request.ts";
 export type { TaskUsage, UsagePoint } from "./swarm/ports/task-usage.ts";
 export type { VolumeAccess, VolumeFacts, VolumeWriteOptions } from "./swarm/ports/volume-access.ts";
 export type {
@@ -206,7 +207,6 @@ export type {
   CopyRequest,
   CopyResult,
   CopyStage,
-  ImageRequest,
   SetAsideOptions,
   StoredCopy,
   UnpackOptions,

@@ -162,11 +162,11 @@ export { UNREAD_FEATURES } from "./swarm/objects/unread-features.ts";
 export { chooseCopyMethod, type CopyMethod } from "./swarm/ports/copy-methods.ts";
 export { LOG_SEARCH_TEXT_BYTES_MAX, logOriginOf, selectsLog } from "./swarm/ports/log-search.ts";
 export { deserializeError, serializeError } from "./swarm/ports/serialized-error.ts";
+export { imageRequestOf } from "./swarm/ports/image-request.ts";
 export type { SerializedError } from "./swarm/ports/serialized-error.ts";
 export { USAGE_POINTS_MAX, USAGE_STEP_MS } from "./swarm/ports/task-usage.ts";
 export {
   copyVolumes,
-  imageRequestOf,
   type Progress,
   storeIdOf,
   storeVolumeName,

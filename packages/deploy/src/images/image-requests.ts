@@ -128,11 +128,13 @@ export class ImageRequests {
     const labels = { ...others, ...this.bases.labelsOf(Spec.Name) };
     const { Image: image } = TaskTemplate.ContainerSpec;
     let policy = given;
-    if (request?.intent === "pull") {
-      // With the label, a node would prefer its old image under the tag to the new digest.
-      if (given === "missing" && image !== (request.current ?? image)) policy = undefined;
+    if (request?.intent === "pull" && given !== "never") {
+      // Without a digest, a node pulls the tag for a task with data only with this policy.
+      if (!image.includes("@")) policy = "always";
+      // With `missing`, a node would prefer its old image under the tag to the new digest.
+      else if (image !== (request.current ?? image)) policy = undefined;
     } else if (request !== undefined && !image.includes("@") && hasData(this.#deployed, Spec)) {
-      // Without a digest and the label, a node pulls the tag for each new task.
+      // Steps and one-off commands inherit the label. Their pull would move the tag on the node.
       policy ??= "missing";
     }
     const Labels = policy === undefined ? labels : { ...labels, [PULL_POLICY_LABEL]: policy };

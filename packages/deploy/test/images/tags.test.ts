@@ -197,6 +197,8 @@ describe("after a tag has moved", () => {
     world.registry = OFFLINE;
     expect(await world.deploy(services)).toBe("db=tag web=tag");
     expect(world.policies()).toEqual(["missing", "missing"]);
+    await world.deploy(services, { pull: true });
+    expect(world.policies()).toEqual(["always", "always"]);
     world.registry = 2;
     expect(await world.deploy(services)).toBe("db=tag web=tag");
     await world.deploy(services, { pull: true });

@@ -1,4 +1,5 @@
 import { Readable } from "node:stream";
+import type { Labels, Mount, Task } from "@waggle/swarm-state";
 import { IMAGE_MARKER_REPOSITORIES } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { setupDocker } from "../../support/docker.ts";
@@ -88,6 +89,27 @@ test.each(["never", "missing"])("with pull_policy %s, a node uses what it has", 
   expect(await prepareWith(policy, tag, image, [tag])).toBe(`own ${tag}`);
   expect(await prepareWith(policy, tag, image, [tag, image])).toBe(`own ${image}`);
   expect(await prepareWith(policy, tag, image, [image, tag])).toBe(`own ${tag}`);
+});
+
+const rows: Mount = { type: "volume", source: "rows", target: "/data", readOnly: false };
+const keptVolumes = [{ name: "shop_web.1.data", target: "/data" }];
+const labelled = (labels: Labels) => ({ service: { name: "shop_web", labels } });
+const ALWAYS = labelled({ ...COMPOSE.service.labels, "waggle.pull-policy": "always" });
+
+test.each<[string, string, Mount[], Partial<Task>]>([
+  ["keeps", "a volume", [rows], COMPOSE],
+  ["keeps", "a host path", [{ ...rows, type: "bind", source: "/srv/rows" }], COMPOSE],
+  ["keeps", "a volume of its image", [], { ...COMPOSE, keptVolumes }],
+  ["pulls", "no data", [], { ...COMPOSE, keptVolumes: [] }],
+  ["pulls", "a read-only volume", [{ ...rows, readOnly: true }], COMPOSE],
+  ["pulls", "data and the policy always", [rows], ALWAYS],
+  ["pulls", "data, outside of Compose", [rows], labelled({})],
+])("a node %s a tag without a digest for a task with %s", async (outcome, _, mounts, fields) => {
+  const { controller, engine } = await setup(true);
+  engine.routes.set(`GET /images/${tag}/json`, (_, found) => reply(found, 200, { Os: "linux" }));
+  await (await controller({ image: tag, mounts }, fields)).prepare(step);
+  const hasPulled = engine.calls.some(({ name }) => name === "POST /images/create");
+  expect(hasPulled ? "pulls" : "keeps").toBe(outcome);
 });
 
 test("pull_policy missing pulls what the node lacks, and no tag replaces a digest of the file", async () => {

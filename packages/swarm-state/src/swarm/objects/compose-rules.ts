@@ -20,7 +20,10 @@ export const IMAGE_LABEL = "com.docker.stack.image";
 /** The label with the base image of a built service with data, as `TAG@DIGEST`. */
 export const BASE_IMAGE_LABEL = "waggle.base-image";
 
-/** The label with the `pull_policy` of a service, if that is `missing` or `never`. */
+/**
+ * The label with the `pull_policy` of a service: `missing`, `never`, or for an image without a
+ * digest `always`.
+ */
 export const PULL_POLICY_LABEL = "waggle.pull-policy";
 
 /**

@@ -1,9 +1,7 @@
 import type { AdvanceRequest } from "./copy-barriers.ts";
-import { followsCompose, IMAGE_LABEL, PULL_POLICY_LABEL } from "../objects/compose-rules.ts";
-import type { ContainerSpec } from "../objects/container-spec.ts";
 import type { DataOrigin } from "../objects/data-origin.ts";
 import type { Labels } from "../objects/fields.ts";
-import type { Task } from "../objects/task.ts";
+import type { ImageRequest } from "./image-request.ts";
 import type { MoveAttempt } from "./volume-files.ts";
 
 /** A volume in a copy. `identity` changes if the volume is deleted and recreated. */
@@ -108,22 +106,6 @@ export interface SetAsideOptions {
   readonly keepsVolume?: boolean | undefined;
 }
 
-/** The parameters that a node needs to pull a task's image. */
-export interface ImageRequest extends Pick<ContainerSpec, "image" | "imageCopy" | "registryAuth"> {
-  /** Whether the service comes from a Compose file. */
-  readonly isCompose: boolean;
-  /**
-   * With either policy, the node uses its local image if it has one. With `never`, it contacts no
-   * registry. Default: it pulls a tag each time.
-   */
-  readonly pullPolicy?: "missing" | "never" | undefined;
-  /**
-   * The name without the digest that a deployment has added. A node that lacks `image` uses its own
-   * image of this name.
-   */
-  readonly givenImage?: string | undefined;
-}
-
 /** Called at least every few seconds while the work advances. */
 export type Progress = () => void;
 
@@ -188,15 +170,6 @@ export function storeVolumeName(storeId: string): string {
 /** The id of the copy store in the volume of this name, if it has one. */
 export function storeIdOf(volumeName: string): string | undefined {
   return /^waggle-copy-([\da-z]{25})$/.exec(volumeName)?.[1];
-}
-
-/** The request for the image of a task. */
-export function imageRequestOf({ spec, service }: Pick<Task, "spec" | "service">): ImageRequest {
-  const { image, imageCopy, registryAuth } = spec.container;
-  const request = { image, imageCopy, registryAuth, isCompose: followsCompose(service) };
-  const { [PULL_POLICY_LABEL]: pullPolicy, [IMAGE_LABEL]: givenImage = "" } = service.labels;
-  if (pullPolicy !== "missing" && pullPolicy !== "never") return request;
-  return { ...request, pullPolicy, ...(image.startsWith(`${givenImage}@`) && { givenImage }) };
 }
 
 /**
