@@ -54,15 +54,15 @@ export const common: TestUserConfig = {
 const MANY_PROCESSES = { maxWorkers: isTaskOfTurbo ? 1 : 2, sequence: { groupOrder: 1 } };
 
 /**
- * Each command and each wait has its own limit, and says what it saw. The limit of a test is far
- * above their usual sum, since a busy machine takes several times as long for each step.
+ * Long enough for real nodes and Docker Engines on a busy machine. A wait ends before its test, and
+ * says what it saw.
  */
 const END_TO_END = {
   ...MANY_PROCESSES,
   // With the default, a short stall of the machine causes an election.
   env: { ...common.env, WAGGLE_ELECTION_TIMEOUT: "1.5s" },
-  testTimeout: 600_000,
-  hookTimeout: 600_000,
+  testTimeout: 240_000,
+  hookTimeout: 240_000,
   // Many polls start a command, which takes a quarter of a second of CPU time.
   expect: { poll: { timeout: 60_000, interval: 400 } },
 };
@@ -119,6 +119,8 @@ const appProjects = [
     maxWorkers: 1,
     sequence: { groupOrder: 2 },
     globalSetup: ["test/install/pack-app.ts"],
+    testTimeout: 600_000,
+    hookTimeout: 600_000,
   }),
 ];
 

@@ -74,7 +74,7 @@ describe("examples/shop, from a laptop to three hosts", { tags: ["engines", ...p
       .toMatchObject({ packed: 1, catalogue: ["honey", "candles"] });
     expect(await run("deploy --yes")).toContain("No changes");
     await expect.poll(() => run("volume ls"), RARELY).toMatch(/^shop_data .* \w+, \d+ \w+ old/m);
-  });
+  }, 600_000);
 
   test("the commands of docs/MONITORING.md that only read work as printed", async () => {
     const page = await readFile(MONITORING, "utf8");

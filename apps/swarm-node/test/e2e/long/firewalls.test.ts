@@ -32,7 +32,7 @@ const START_UFW = "ufw logging off; ufw allow 22/tcp; ufw --force enable";
 const START_FIREWALLD = `mkdir -p /run/dbus; dbus-daemon --system --fork
 setsid firewalld --nofork >/dev/null 2>&1 &`;
 
-describe("machines whose firewalls allow only ssh", { tags }, () => {
+describe("machines whose firewalls allow only ssh", { tags, timeout: 600_000 }, () => {
   let laptop: Laptop;
   let before: string[];
   const on = (name: string, script: string) => laptop.hosts.get(name).run(["sh", "-ec", script]);
@@ -126,17 +126,21 @@ describe("machines whose firewalls allow only ssh", { tags }, () => {
   });
 });
 
-test("machines that are added at the same time lose no rule", { tags }, async () => {
-  await using laptop = await createLaptop({ servers: 3, engines: false });
-  const hosts = ["h1", "h2", "h3"].map((name) => laptop.hosts.get(name));
-  await Promise.all(hosts.map((host) => host.run(["sh", "-ec", START_UFW])));
-  const add = (line: string) =>
-    laptop.shell(`swarm-node machine add --open-ports ${line} 2>&1`, { timeoutMs: 300_000 });
-  await add("root@h1");
-  const outputs = await Promise.all([add("root@h2 --role worker"), add("root@h3 --role worker")]);
-  // A lost rule would be added again.
-  expect(outputs.join().match(/Added .* root@h1/g)).toHaveLength(2);
-  for (const host of hosts) {
-    expect((await host.run(["ufw", "show", "added"])).match(/allow from/g)).toHaveLength(4);
-  }
-});
+test(
+  "machines that are added at the same time lose no rule",
+  { tags, timeout: 600_000 },
+  async () => {
+    await using laptop = await createLaptop({ servers: 3, engines: false });
+    const hosts = ["h1", "h2", "h3"].map((name) => laptop.hosts.get(name));
+    await Promise.all(hosts.map((host) => host.run(["sh", "-ec", START_UFW])));
+    const add = (line: string) =>
+      laptop.shell(`swarm-node machine add --open-ports ${line} 2>&1`, { timeoutMs: 300_000 });
+    await add("root@h1");
+    const outputs = await Promise.all([add("root@h2 --role worker"), add("root@h3 --role worker")]);
+    // A lost rule would be added again.
+    expect(outputs.join().match(/Added .* root@h1/g)).toHaveLength(2);
+    for (const host of hosts) {
+      expect((await host.run(["ufw", "show", "added"])).match(/allow from/g)).toHaveLength(4);
+    }
+  },
+);

@@ -56,7 +56,50 @@ describe("docs/recipes", { tags: ["engines", "sshd", "nft", "conntrack", ...prog
     expect([await query("SELECT 1"), await query("SELECT 1", old)]).toEqual(["1\n", "1\n"]);
   });
 
-  test.concurrent("PostgreSQL goes from 15 to 18 with all rows", async ({ expect }) => {
+  test.concurrent("a project with Traefik runs with the generated routes", async ({ expect }) => {
+    const { shell, follow } = await open("TRAEFIK.md", "from-traefik");
+    await follow("Generate the routes");
+    expect(await follow("Deploy")).toMatch(/^front end\norders\n$/m);
+    expect(await shell("swarm-node service ls")).not.toContain("traefik");
+  });
+
+  test.concurrent(
+    "a GitHub workflow deploys main, and creates and removes a preview",
+    { timeout: 400_000 },
+    async ({ expect }) => {
+      const { commit, shell, receive } = await openRepository(laptop);
+      const names = { "shop.example.com": h1.address, "pr-12.preview.example.com": h1.address };
+      const get = (options: string) => shell(`curl -fsS -m 10 ${options}`, { names }).catch(String);
+      const production = () => get("-k https://shop.example.com");
+      const preview = () => get("--cacert chain.pem https://pr-12.preview.example.com");
+
+      await receive("push");
+      await receive("pull_request", "opened");
+      await expect.poll(preview).toBe("one\n");
+      await commit("two");
+      await receive("pull_request", "synchronize");
+      await expect.poll(preview).toBe("one\ntwo\n");
+      expect(
+        await shell(
+          "WAGGLE_CREDENTIALS=$(cat ~/github-previews.credentials) swarm-node stack rm shop",
+        ).catch(String),
+      ).toContain("may not change stack shop");
+      expect(await receive("pull_request", "opened", "stranger/shop")).toBe("");
+
+      expect(await receive("pull_request_target", "closed")).toContain(
+        "Deleted volume shop-pr-12_data",
+      );
+      expect(await shell("swarm-node stack ls; swarm-node secret ls")).not.toContain("shop-pr-12");
+      expect(await h1.docker(["volume", "ls", "-q"])).not.toContain("shop-pr-12");
+      expect(await receive("pull_request_target", "closed")).toContain(
+        "There is no stack shop-pr-12",
+      );
+      await expect.poll(production).toBe("one\n");
+    },
+  );
+
+  // Not concurrent: its five deployments and two databases are the most work in this file.
+  test("PostgreSQL goes from 15 to 18 with all rows", async ({ expect }) => {
     const { shell, follow, query } = await open("POSTGRES-UPGRADE.md", "postgres-upgrade");
     const rowsOf = (service: string) =>
       shell(`swarm-node exec ${service} psql -U shop -Atc "TABLE orders"`);
@@ -73,46 +116,6 @@ describe("docs/recipes", { tags: ["engines", "sshd", "nft", "conntrack", ...prog
     await follow("Delete the old version");
     expect(await query("SHOW server_version")).toMatch(/^18\./);
     expect(await h1.docker(["volume", "ls", "-q"])).not.toContain("data15");
-  });
-
-  test.concurrent("a project with Traefik runs with the generated routes", async ({ expect }) => {
-    const { shell, follow } = await open("TRAEFIK.md", "from-traefik");
-    await follow("Generate the routes");
-    expect(await follow("Deploy")).toMatch(/^front end\norders\n$/m);
-    expect(await shell("swarm-node service ls")).not.toContain("traefik");
-  });
-
-  test.concurrent("a GitHub workflow deploys main, and creates and removes a preview", async ({
-    expect,
-  }) => {
-    const { commit, shell, receive } = await openRepository(laptop);
-    const names = { "shop.example.com": h1.address, "pr-12.preview.example.com": h1.address };
-    const get = (options: string) => shell(`curl -fsS -m 10 ${options}`, { names }).catch(String);
-    const production = () => get("-k https://shop.example.com");
-    const preview = () => get("--cacert chain.pem https://pr-12.preview.example.com");
-
-    await receive("push");
-    await receive("pull_request", "opened");
-    await expect.poll(preview).toBe("one\n");
-    await commit("two");
-    await receive("pull_request", "synchronize");
-    await expect.poll(preview).toBe("one\ntwo\n");
-    expect(
-      await shell(
-        "WAGGLE_CREDENTIALS=$(cat ~/github-previews.credentials) swarm-node stack rm shop",
-      ).catch(String),
-    ).toContain("may not change stack shop");
-    expect(await receive("pull_request", "opened", "stranger/shop")).toBe("");
-
-    expect(await receive("pull_request_target", "closed")).toContain(
-      "Deleted volume shop-pr-12_data",
-    );
-    expect(await shell("swarm-node stack ls; swarm-node secret ls")).not.toContain("shop-pr-12");
-    expect(await h1.docker(["volume", "ls", "-q"])).not.toContain("shop-pr-12");
-    expect(await receive("pull_request_target", "closed")).toContain(
-      "There is no stack shop-pr-12",
-    );
-    await expect.poll(production).toBe("one\n");
   });
 
   test("psql on the laptop reaches its stack's database, over SSH and as a user", async ({
