@@ -39,6 +39,7 @@ export {
   dataPathOf,
   type HostPath,
   hostPathsOf,
+  isDataMount,
   pathOfPin,
   pathsOverlap,
   pinNamesOf,

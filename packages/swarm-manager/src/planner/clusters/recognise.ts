@@ -2,10 +2,10 @@
 // them. People write one as several services of one image, or as replicas with a volume each.
 import type { ServiceSpec, StackService } from "@waggle/swarm-state";
 import {
-  dataPathOf,
   groupBy,
   IMAGE_LABEL,
   imageRepository,
+  isDataMount,
   storedImageDigest,
 } from "@waggle/swarm-state/internal";
 import { CLUSTER_MEMBERS_MAX } from "../limits.ts";
@@ -158,9 +158,7 @@ function hasDataPerSlot(service: StackService): boolean {
 }
 
 function dataMountsOf({ spec }: StackService) {
-  return (spec.task.container.mounts ?? []).filter((mount) =>
-    mount.type === "volume" ? !mount.readOnly : dataPathOf(mount) !== undefined,
-  );
+  return (spec.task.container.mounts ?? []).filter(isDataMount);
 }
 
 function sizeOf(group: Group): number {

@@ -35,6 +35,11 @@ export function dataPathOf(mount: Omit<Mount, "target">): string | undefined {
   return SYSTEM_PATH.test(path) ? undefined : path;
 }
 
+/** Whether a task can keep data in the mount: a writable volume, or such a host path. */
+export function isDataMount(mount: Mount): boolean {
+  return mount.type === "volume" ? !mount.readOnly : dataPathOf(mount) !== undefined;
+}
+
 /** Whether two paths are equal, or one contains the other. */
 export function pathsOverlap(one: string, other: string): boolean {
   return `${one}/`.startsWith(`${other}/`) || `${other}/`.startsWith(`${one}/`);

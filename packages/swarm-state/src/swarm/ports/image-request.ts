@@ -1,4 +1,4 @@
-import { dataPathOf } from "../mounts/host-paths.ts";
+import { isDataMount } from "../mounts/host-paths.ts";
 import { followsCompose, IMAGE_LABEL, PULL_POLICY_LABEL } from "../objects/compose-rules.ts";
 import type { ContainerSpec } from "../objects/container-spec.ts";
 import type { Task } from "../objects/task.ts";
@@ -39,10 +39,5 @@ export function imageRequestOf(task: ImageUser): ImageRequest {
 function keepsLocalImage({ spec, service, keptVolumes = [] }: ImageUser): boolean {
   const { image, mounts = [] } = spec.container;
   if (!followsCompose(service) || image.includes("@")) return false;
-  return (
-    keptVolumes.length > 0 ||
-    mounts.some((mount) =>
-      mount.type === "volume" ? !mount.readOnly : dataPathOf(mount) !== undefined,
-    )
-  );
+  return keptVolumes.length > 0 || mounts.some(isDataMount);
 }
