@@ -6,7 +6,7 @@ import { KINDS, type SwarmObject } from "./object.ts";
  * object, a field of a spec or a value that managers on an older release would reject or lose. New
  * content is refused until all managers of the swarm understand it; see `Cluster.stateVersion`.
  */
-export const STATE_VERSION = 21;
+export const STATE_VERSION = 22;
 
 /**
  * The state version of the oldest release that can run in a swarm with this one. Every manager
