@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type HostSwarm, removeWireGuardSockets } from "@waggle/local-swarm/testing";
+import { type HostSwarm } from "@waggle/local-swarm/testing";
 import { messageOf } from "@waggle/node/internal";
 import { createRandom, type Random } from "@waggle/simkit";
 import { Alerts } from "./alerts.ts";
@@ -175,7 +175,6 @@ async function playRound(cast: Cast, faults: readonly Fault[], random: Random): 
 }
 
 async function removeHosts({ machines }: Swarm, { hosts }: HostSwarm): Promise<void> {
-  await removeWireGuardSockets(hosts.all).catch(() => undefined);
   // A second Ctrl-C ends the programs that remove the hosts, but not this process, which then tries
   // again.
   await hosts.close().catch(() => hosts.close());

@@ -1,18 +1,22 @@
 import type { Client, NodeJson, PinnedVolumeJson } from "@waggle/client";
-import { addToContext, isPublicAddress, type SshAddress } from "@waggle/client/internal";
-import { MachineFailure, Ssh, withMachines } from "@waggle/client/internal/machines";
+import { addToContext, type SshAddress } from "@waggle/client/internal";
+import { MachineFailure, Ssh, SSH_LABEL, withMachines } from "@waggle/client/internal/machines";
 import { MachineError } from "./errors.ts";
 import { admit } from "./firewall/admit.ts";
 import { reconnectManagers } from "./firewall/reconnect.ts";
 import { Installer, type InstallOptions } from "./install/installer.ts";
 import { RemoteShell } from "./install/remote-shell.ts";
-import { missingForEncryption, offerPrograms } from "./install/prerequisites.ts";
+import {
+  missingForEncryption,
+  noteUserspaceWireGuard,
+  offerPrograms,
+} from "./install/prerequisites.ts";
 import { gatherFacts } from "./install/machine-facts.ts";
 import type { Session } from "./session.ts";
 import { type SetupResult, wasRemoved } from "./setup-messages.ts";
 import { requireSupportedNodes } from "./supported-releases.ts";
-import { type Addresses, findAddresses, resolveAddress } from "./swarm/addresses.ts";
-import { addressOfFirst, createSwarm, joinSwarm, type NewNodeOptions } from "./swarm/init-join.ts";
+import { type Addresses, findAddresses } from "./swarm/addresses.ts";
+import { createSwarm, joinSwarm, type NewNodeOptions } from "./swarm/init-join.ts";
 import { findSwarm, type FoundSwarm } from "./swarm/find-swarm.ts";
 import { retireFormerNodes } from "./swarm/former-nodes.ts";
 import { contextOfSession, nameOf, recordAddress } from "./swarm/inventory.ts";
@@ -29,10 +33,7 @@ import { awaitReady } from "./swarm/roles.ts";
 export interface AddOptions extends NewNodeOptions, InstallOptions {
   /** Whether to add rules to ufw and firewalld, on this machine and the others. Default: ask. */
   readonly openPorts?: boolean | undefined;
-  /**
-   * Whether a new swarm encrypts the traffic of tasks. Default: at a public address, if the machine
-   * can.
-   */
+  /** Whether a new swarm encrypts the traffic of tasks. Default: true. */
   readonly encrypt?: boolean | undefined;
   /** Whether the node should belong to root, if the user may use sudo. Default: true. */
   readonly sudo?: boolean | undefined;
@@ -53,7 +54,6 @@ interface AddContext {
 /** The machine after its node has started. */
 interface InstalledMachine extends AddContext {
   readonly setup: SetupResult;
-  readonly encrypts: boolean;
   readonly client: Client;
 }
 
@@ -77,7 +77,7 @@ export async function addMachine(
       "the first machine of a swarm must be a manager. Add one, then this machine again.",
     );
   }
-  if (swarm.type === "serving" && swarm.encrypts !== (options.encrypt ?? swarm.encrypts)) {
+  if (swarm.type === "serving" && options.encrypt === (swarm.encrypts !== true)) {
     throw new MachineError(
       "invalid-argument",
       "--encrypt and --no-encrypt apply only to a new swarm. Nothing was changed. See `swarm-node update --help` for this one.",
@@ -108,29 +108,47 @@ export async function addMachine(
   });
 }
 
-async function install(context: AddContext): Promise<Pick<InstalledMachine, "setup" | "encrypts">> {
-  const { session, options, swarm, login, addresses } = context;
-  const { facts, ssh, isRoot } = login;
-  const own = addressOfFirst(options, addresses) ?? options.listenAddr ?? "";
-  const demanded = swarm.type === "serving" ? swarm.encrypts : options.encrypt;
-  let encrypts = isRoot && (demanded ?? isPublicAddress(await resolveAddress(own, facts)));
+async function install(context: AddContext): Promise<Pick<InstalledMachine, "setup">> {
+  const { session, options, swarm, login } = context;
+  const encrypts = (swarm.type === "serving" ? swarm.encrypts : options.encrypt) !== false;
   const setup = await context.installer.install(login, async () => {
     const mustRestart = await offerPrograms(login, { encrypts, install: options.install }, session);
-    if (!mustRestart && missingForEncryption(facts).length > 0) encrypts = false;
-    if (demanded === true && !encrypts && (isRoot || swarm.type !== "serving")) {
-      throw new MachineFailure(
-        ssh.address,
-        "encrypted networks need a node running as root, and WireGuard. The node was not changed. Run this command again with --install.",
-      );
-    }
+    if (encrypts && login.isRoot) checkWireGuard(context, mustRestart);
     return {
       mustRestart,
       members: swarm.type === "serving" ? swarm.nodes.map(({ ID }) => ID) : undefined,
     };
   });
   for (const note of setup.notes) session.say(note);
-  if (!isRoot) session.say(describeUserNode(login));
-  return { setup, encrypts };
+  if (!login.isRoot) session.say(describeUserNode(login));
+  return { setup };
+}
+
+/**
+ * Only a swarm's sole machine can do without WireGuard, because it sends nothing to another.
+ * @throws MachineFailure if the machine needs it.
+ */
+function checkWireGuard(
+  { swarm, options, login, session }: AddContext,
+  wasInstalled: boolean,
+): void {
+  const { facts, ssh } = login;
+  if (wasInstalled || missingForEncryption(facts).length === 0) {
+    noteUserspaceWireGuard(login, session);
+    return;
+  }
+  if (swarm.type === "serving" && swarm.encrypts !== true) return;
+  const isAlone =
+    swarm.type !== "serving" ||
+    swarm.nodes.every(({ Spec }) => Spec.Labels?.[SSH_LABEL] === ssh.address.url);
+  if (isAlone && options.encrypt !== true) {
+    session.say("Without WireGuard, this machine works alone, and no other can join its swarm.");
+    return;
+  }
+  throw new MachineFailure(
+    ssh.address,
+    "the swarm encrypts the traffic between its machines, which needs WireGuard. The node was not changed. Run this command again with --install.",
+  );
 }
 
 function describeUserNode({ facts: { user, rights }, ssh: { address } }: RemoteShell): string {
@@ -161,7 +179,9 @@ async function bootstrapSwarm(machine: InstalledMachine): Promise<void> {
     );
   }
   const newcomer = { ...options, client, addresses, besideDocker: setup.besideDocker };
-  await createSwarm(newcomer, machine.encrypts, machine.session);
+  const { encrypt = true } = options;
+  await createSwarm(newcomer, encrypt);
+  if (encrypt) machine.session.say("The swarm encrypts the traffic of tasks between its machines.");
 }
 
 async function enrollMachine(machine: InstalledMachine, manager: Client): Promise<void> {
@@ -214,7 +234,6 @@ async function enrollMachine(machine: InstalledMachine, manager: Client): Promis
   const node = await manager.nodes.inspect(admitted.ID);
   await rememberIfManager(node, machine);
   await warnOfManagers(manager, session);
-  if (login.isRoot) await warnOfClearText(manager, node, session);
   report(node, machine);
   if (lost.length > 0) throw describeLost(lost, node);
 }
@@ -244,20 +263,6 @@ async function join(
   }
   const newcomer = { ...options, client, addresses, besideDocker: setup.besideDocker };
   await joinSwarm(newcomer, deps.manager, session);
-}
-
-async function warnOfClearText(
-  manager: Client,
-  { Status: { Addr: address = "" } }: NodeJson,
-  { say }: Session,
-): Promise<void> {
-  if (!isPublicAddress(address) || (await manager.swarm.inspect()).Spec.EncryptNetworks === true) {
-    return;
-  }
-  say(
-    `Warning: ${address} is a public address, and the traffic of tasks between machines is not encrypted.` +
-      " Install wireguard-tools on each machine, add it again, and run `swarm-node update --encrypt-networks`.",
-  );
 }
 
 function report(node: NodeJson, { session: { say }, options, setup }: InstalledMachine): void {

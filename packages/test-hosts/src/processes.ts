@@ -1,4 +1,4 @@
-import { readdir, readFile, stat, writeFile } from "node:fs/promises";
+import { readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { runCommand } from "./command.ts";
@@ -90,10 +90,12 @@ async function identify(file: string): Promise<string | undefined> {
 
 /**
  * Sends `SIGKILL` to all processes of the hosts, and to those that they start meanwhile, until none
- * is left. Then removes their named network namespaces, as a reboot does.
+ * is left. Then removes their named network namespaces and WireGuard sockets, as a reboot does.
  */
 export async function killProcesses(belongings: ProcessSelector, timeoutMs: number): Promise<void> {
-  const named = await namedNamespacesOf(await findProcesses(belongings));
+  const running = await findProcesses(belongings);
+  const named = await namedNamespacesOf(running);
+  const sockets = (await Promise.all(running.map(wireGuardSocketsOf))).flat();
   await poll("the processes on the hosts to end", timeoutMs, async () => {
     const pids = await findProcesses(belongings);
     for (const pid of pids) {
@@ -108,6 +110,14 @@ export async function killProcesses(belongings: ProcessSelector, timeoutMs: numb
   });
   // A node may have removed one before it was killed.
   for (const name of named) await runCommand(["ip", "netns", "delete", name]).catch(() => "");
+  for (const socket of sockets) await rm(socket, { force: true });
+}
+
+/** The socket of a `wireguard-go`, which it leaves in a folder that the hosts share. */
+async function wireGuardSocketsOf(pid: number): Promise<string[]> {
+  const command = await unless(GONE, readFile(`/proc/${pid}/cmdline`, "utf8"));
+  const [, device] = /^(?:[^\0]*\/)?wireguard-go\0([\w-]+)\0$/.exec(command ?? "") ?? [];
+  return device === undefined ? [] : [`/var/run/wireguard/${device}.sock`];
 }
 
 /** With control groups of version 1, a frozen process ends only when its group is thawed. */

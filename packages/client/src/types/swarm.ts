@@ -16,7 +16,7 @@ export type SwarmSpecJson = Optional<{
   EncryptionConfig: Optional<{ AutoLockManagers: boolean }>;
   /**
    * Whether all overlay networks are encrypted. Not part of Docker's API. Absent in an update:
-   * unchanged.
+   * unchanged. Absent in a response: the swarm is from an earlier release, and nobody has decided.
    */
   EncryptNetworks: boolean;
   /**
@@ -81,8 +81,8 @@ export type InitRequestJson = MembershipJson &
     ForceNewCluster: boolean;
     AutoLockManagers: boolean;
     /**
-     * Sets `Spec.EncryptNetworks`. Nodes then need WireGuard for tasks with networks, published
-     * ports or routes.
+     * Sets `Spec.EncryptNetworks`. Default: true. In a swarm of several nodes, those with overlay
+     * networks then need WireGuard.
      */
     EncryptNetworks: boolean;
     DefaultAddrPool: readonly string[];

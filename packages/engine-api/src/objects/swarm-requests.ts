@@ -7,6 +7,7 @@ import { field, record } from "../json/record.ts";
 import {
   count,
   flag,
+  nullable,
   invalid,
   zeroAsAbsent,
   text,
@@ -58,7 +59,7 @@ const initFields = record("InitRequest", {
     forceNewCluster: field("ForceNewCluster", flag),
     settings: field("Spec", newSwarmSpec),
     autolock: field("AutoLockManagers", flag),
-    encryptNetworks: field("EncryptNetworks", flag),
+    encryptNetworks: field("EncryptNetworks", nullable(flag)),
     subnets: field("DefaultAddrPool", texts),
     networkBits: field("SubnetSize", count),
     port: field("DataPathPort", count),
@@ -76,7 +77,7 @@ export const initRequest: Reader<SwarmInitRequest> = {
     const spec = {
       ...settings,
       ...(autolock && { autolock }),
-      ...(encryptNetworks && { encryptNetworks }),
+      ...(encryptNetworks !== undefined && { encryptNetworks }),
     };
     const addressPool = {
       subnets: subnets.length === 0 ? DEFAULT_ADDRESS_POOL.subnets : subnets,

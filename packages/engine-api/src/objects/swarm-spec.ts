@@ -123,6 +123,7 @@ export function readSwarmSpec(json: unknown, before: ClusterSpec): ClusterSpec {
     Math.ceil(dispatcher.heartbeatMs * DOWN_AFTER_HEARTBEATS) ||
     (before.nodeDownMs ?? DEFAULT_NODE_DOWN_MS);
   const nodeRestartMs = dispatcher.restartMs || (before.nodeRestartMs ?? DEFAULT_NODE_RESTART_MS);
+  const encryptNetworks = fields.encryptNetworks ?? before.encryptNetworks;
   const expectBackupMs = fields.expectBackupMs ?? before.expectBackupMs ?? 0;
   if (expectBackupMs < 0) throw new EngineApiError(400, "ExpectBackup must not be negative");
   return {
@@ -135,7 +136,7 @@ export function readSwarmSpec(json: unknown, before: ClusterSpec): ClusterSpec {
     ...(nodeCertificateMs === DEFAULT_NODE_CERTIFICATE_MS ? {} : { nodeCertificateMs }),
     ...(forceRotate === undefined ? {} : { forceRotate }),
     ...(autolock ? { autolock: true } : {}),
-    ...((fields.encryptNetworks ?? before.encryptNetworks) === true && { encryptNetworks: true }),
+    ...(encryptNetworks !== undefined && { encryptNetworks }),
     ...(nodeDownMs === DEFAULT_NODE_DOWN_MS ? {} : { nodeDownMs }),
     ...(nodeRestartMs === DEFAULT_NODE_RESTART_MS ? {} : { nodeRestartMs }),
     ...((fields.pinVolumes ?? before.pinVolumes) === true ? { pinVolumes: true } : {}),

@@ -22,5 +22,4 @@ export { loadShopImages, missingForShop } from "./shop-images.ts";
 export { Shop, type ShopTask } from "./shop.ts";
 export { createTestNode, installProgram, swarmNodeProgram } from "./test-node.ts";
 export { waitUntil } from "./wait-until.ts";
-export { removeWireGuardSockets } from "./wireguard-sockets.ts";
 export { foldersInMemory, forgetBoot } from "./reboot.ts";

@@ -20,6 +20,14 @@ export function missingForEncryption({ programs }: Pick<MachineFacts, "programs"
   return needed.filter((program) => !programs.includes(program));
 }
 
+/** Says what encryption costs on a machine whose kernel has no WireGuard. */
+export function noteUserspaceWireGuard({ facts, ssh }: RemoteShell, { say }: Session): void {
+  if (facts.programs.includes("wireguard")) return;
+  say(
+    `The kernel of ${ssh.address.destination} has no WireGuard, so wireguard-go encrypts its traffic. That takes more CPU time.`,
+  );
+}
+
 interface Plan {
   /** The packages to install. */
   readonly names: readonly string[];

@@ -5,7 +5,12 @@ import { MachineError } from "../errors.ts";
 
 /** The swarm of a context, before a machine is added. */
 export type FoundSwarm =
-  | { readonly type: "serving"; readonly nodes: readonly NodeJson[]; readonly encrypts: boolean }
+  | {
+      readonly type: "serving";
+      readonly nodes: readonly NodeJson[];
+      /** `undefined`: nobody has decided yet, and it does not encrypt. */
+      readonly encrypts: boolean | undefined;
+    }
   | { readonly type: "none" }
   /**
    * No manager is available, so no second swarm may be created. The added machine is in the
@@ -28,7 +33,7 @@ export async function findSwarm(
     return await withMachines(managers, signal, async ({ nodes, swarm }) => ({
       type: "serving",
       nodes: await nodes.list(),
-      encrypts: (await swarm.inspect()).Spec.EncryptNetworks === true,
+      encrypts: (await swarm.inspect()).Spec.EncryptNetworks,
     }));
   } catch (cause) {
     signal.throwIfAborted();

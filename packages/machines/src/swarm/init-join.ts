@@ -22,28 +22,21 @@ export interface JoiningMachine extends NewNodeOptions {
 }
 
 /** The address that a first node advertises. Without one, it takes that of its default route. */
-export function addressOfFirst(choices: NewNodeOptions, addresses: Addresses): string | undefined {
+function addressOfFirst(choices: NewNodeOptions, addresses: Addresses): string | undefined {
   return (
     choices.advertiseAddr ??
     (choices.listenAddr === undefined ? firstNodeAdvertiseAddress(addresses) : undefined)
   );
 }
 
-export async function createSwarm(
-  machine: JoiningMachine,
-  encrypts: boolean,
-  { say }: Session,
-): Promise<void> {
+export async function createSwarm(machine: JoiningMachine, encrypts: boolean): Promise<void> {
   const { client, besideDocker } = machine;
   await client.swarm.init({
     AdvertiseAddr: addressOfFirst(machine, machine.addresses),
     ListenAddr: machine.listenAddr ?? besideDocker?.listenAddr,
-    ...(encrypts && { EncryptNetworks: true }),
+    EncryptNetworks: encrypts,
     ...besideDocker?.init,
   });
-  if (encrypts) {
-    say("The swarm encrypts the traffic of tasks between its machines, on UDP port 4788.");
-  }
 }
 
 /**

@@ -1,6 +1,7 @@
 import { WIREGUARD_PORT_DEFAULT } from "@waggle/host-network";
 import { createObjectId, createRaftId } from "@waggle/swarm-identity";
 import type { NewClusterSettings } from "@waggle/swarm-manager";
+import { defaultClusterSpec } from "@waggle/swarm-state";
 import { NodeError } from "../base/errors.ts";
 import { writeIdentity } from "../base/identity/identity-file.ts";
 import { createLogKey, type Identity } from "../base/identity/identity.ts";
@@ -11,7 +12,8 @@ import { deleteMemberData, undoOnFailure } from "../member-files.ts";
 import { type Member, startMember } from "./member.ts";
 
 /**
- * Creates a swarm with this node as its first manager.
+ * Creates a swarm with this node as its first manager. It encrypts its networks, unless the spec
+ * turns that off.
  * @throws NodeError or ControlError; nothing changed then.
  */
 export async function initSwarm(
@@ -20,7 +22,9 @@ export async function initSwarm(
 ): Promise<Member> {
   const { dataDirectory, platform } = context;
   const { disk, random } = platform;
-  const { availability, newCluster = {} } = options;
+  const { availability, newCluster: { spec = defaultClusterSpec(), ...settings } = {} } = options;
+  const encryptNetworks = spec.encryptNetworks ?? true;
+  const newCluster = { ...settings, spec: { ...spec, encryptNetworks } };
   const { validateNewCluster } = await platform.load(import("@waggle/swarm-manager/internal"));
   validateNewCluster(newCluster);
   const { listen, advertise } = await chooseNewAddresses(context, options);

@@ -172,7 +172,9 @@ export class Member {
     this.#renewalLoop = this.#renewer.run();
     if (this.#options.isFirst) await untilCertified(this.#identity, network.clock);
     await context.tenancy?.begin(nodeId, this.#stopped.signal);
-    const { networks, relay } = await traffic.open(secretsOnDisk(context, this.identity) === "all");
+    const { networks, relay } = await traffic.open(
+      secretsOnDisk(context, this.identity) !== "none",
+    );
     const attachments = (this.attachments = this.#createAttachments(networks));
     const artifacts = (this.#artifacts = this.#createArtifacts(gossip));
     const { agent, leases } = await startAgent({

@@ -69,7 +69,7 @@ export class TaskTraffic {
   }
 
   /** Opens the overlay networks and the relay. Call `close` even if it fails. */
-  async open(storesSecrets: boolean): Promise<{ networks: NodeNetworks; relay: RunningRelay }> {
+  async open(storesKey: boolean): Promise<{ networks: NodeNetworks; relay: RunningRelay }> {
     const context = this.#context;
     const { nodeId, advertiseAddress, trust } = this.#identity.current;
     const networks = (this.networks = await openNodeNetworks({
@@ -78,7 +78,7 @@ export class TaskTraffic {
       address: parseAddress(advertiseAddress).host,
       localAddress: await resolveLocalAddress(this.#identity.current, context.platform.network),
       dataPathPort: trust?.dataPathPort,
-      storesSecrets,
+      storesKey,
       isRouted: (task) => this.relay?.routing.isRouted(task) === true,
       finishRequests: async (task, options) => this.relay?.routing.finishRequests(task, options),
     }));

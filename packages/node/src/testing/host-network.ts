@@ -1,6 +1,7 @@
 import type {
   Changes,
   HostNetwork,
+  HostNetworkOptions,
   Member,
   NetworkChange,
   NetworkService,
@@ -27,18 +28,21 @@ export class NetworkTables {
   /** Whether the health check of its relay fails. */
   isDraining = false;
 
-  /** The host's public key for encrypted networks. The host replaces it at each boot. */
+  /** The host's key for encrypted networks, both private and public. Empty before its first use. */
   wireGuardKey = "";
 
   clear(): void {
     for (const table of [this.networks, this.members, this.services]) table.clear();
   }
 
-  /** The host's networks as one process sees them. */
-  portOf(process: SimulatedProcess): HostNetworkPort {
+  /**
+   * The host's networks as one process sees them.
+   * @param newKey - The key that the process uses if it has stored none.
+   */
+  portOf(process: SimulatedProcess, newKey: string): HostNetworkPort {
     let lastPort = LOCAL_PORT_MIN;
     return {
-      open: () => process.call(() => this.#open(process)),
+      open: (options) => process.call(() => this.#open(process, options, newKey)),
       routes: () => ({}),
       startNameStandIn: ignore,
       openRelay: () => Promise.resolve(this.#relayOf(process)),
@@ -70,7 +74,9 @@ export class NetworkTables {
     return { ...idleRelay, apply, replaceAll, close };
   }
 
-  #open(process: SimulatedProcess): HostNetwork {
+  #open(process: SimulatedProcess, options: HostNetworkOptions, newKey: string): HostNetwork {
+    this.wireGuardKey = options.wireGuardKey ?? newKey;
+    options.onWireGuardKey?.(this.wireGuardKey);
     // Lost hosts are state of the process, so a new process starts with none.
     this.lostHosts.clear();
     return {

@@ -294,7 +294,7 @@ export class SimulatedHost {
 
   #platformOf(process: SimulatedProcess): Platform {
     const { time, network, onWebhook } = this.#deps;
-    this.tables.wireGuardKey = btoa(`${this.name}, boot ${this.#boots}`.padEnd(32));
+    const newKey = btoa(`${this.name}, boot ${this.#boots}`.padEnd(32));
     const load = { CPU: 0, Load1: 0, MemoryUsedBytes: 0, MemoryTotalBytes: FACTS.memoryBytes };
     return {
       clock: process.clock,
@@ -306,7 +306,7 @@ export class SimulatedHost {
           this.tasks.executors({ networks, artifacts, call: (work) => process.call(work) }),
         removeContainers: () => Promise.resolve(),
       },
-      hostNetwork: { ...this.tables.portOf(process), fences: this.fences.portOf(process) },
+      hostNetwork: { ...this.tables.portOf(process, newKey), fences: this.fences.portOf(process) },
       machine: {
         facts: () => FACTS,
         load: () => Promise.resolve(load),

@@ -112,7 +112,7 @@ export async function startAgent(
   options.relay.relay.subscribe(() => agent.refreshDescription());
   options.conditions.reportWith(() => agent.refreshDescription());
   identity.subscribe((now, before) => {
-    if (secretsOnDisk(options, now) !== secretsOnDisk(options, before)) {
+    if (secretsOnDisk(options, now) === "none" && secretsOnDisk(options, before) !== "none") {
       void deleteStoredKey(options);
     }
   });
@@ -167,7 +167,7 @@ export async function stopLockedTasks(context: NodeContext, node: NodeName): Pro
       { ...node, listenAddress: "0.0.0.0:0" },
       context.platform.network,
     ),
-    storesSecrets: false,
+    storesKey: false,
   });
   const agent = createAgent({
     ...localOptions(context, node, networks),

@@ -167,9 +167,9 @@ function addAddCommand(group: CliCommand, io: CliIo): void {
     .option("--no-open-ports", "do not read or change firewall rules")
     .option(
       "--encrypt",
-      "encrypt task traffic in a new swarm (default: on if the address is public)",
+      "encrypt task traffic in a new swarm (the default), and fail without WireGuard",
     )
-    .option("--no-encrypt", "do not encrypt task traffic in a new swarm")
+    .option("--no-encrypt", "in a new swarm, send task traffic between machines as plain text")
     .option("--no-sudo", "run the node as the SSH user, without overlay networks")
     .addOption(nodeArchiveOption())
     .action(async (machine: string, _options: unknown, command: Command) => {

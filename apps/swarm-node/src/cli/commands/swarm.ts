@@ -1,8 +1,7 @@
-import { isPublicAddress } from "@waggle/client/internal";
 import { isLoopback } from "@waggle/node/internal";
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
 import type { InfoJson, InitRequestJson, NodeSpecJson, SwarmSpecJson } from "@waggle/client";
-import { type CliIo, type FormatOptions, print, printWarnings } from "../../io/cli-io.ts";
+import { type CliIo, type FormatOptions, print } from "../../io/cli-io.ts";
 import { ago, counted, useCliTerms } from "../../io/output.ts";
 import { readDurationMs } from "../arguments.ts";
 import { type CliCommand, withClient } from "../context.ts";
@@ -34,10 +33,6 @@ const AVAILABILITIES = "active: runs tasks; pause: gets no new tasks; drain: run
 
 const ENCRYPT_HELP =
   "encrypt task traffic between nodes, in all networks; each node needs wireguard-tools and UDP port 4788";
-
-const UNENCRYPTED_WARNING =
-  "This node has a public address, so others may read and forge the traffic of tasks between nodes. To prevent that, install" +
-  " wireguard-tools on each node, and run `swarm-node update --encrypt-networks`. `init` has that option too.";
 
 export function listenOption(): Option {
   return new Option(
@@ -106,7 +101,8 @@ function addInit(program: CliCommand, io: CliIo): void {
     .addOption(availabilityOption(AVAILABILITIES).default("active"))
     .addOption(downAfterOption())
     .addOption(restartWaitOption())
-    .option("--encrypt-networks", ENCRYPT_HELP)
+    .option("--encrypt-networks", `${ENCRYPT_HELP} (the default)`)
+    .option("--no-encrypt-networks", "send task traffic between nodes as plain text")
     .flag(
       "--force-new-cluster",
       "recover a swarm that permanently lost most managers: this node continues as the only manager, with all services. If the others are still running or come back, you will have two swarms",
@@ -118,7 +114,7 @@ function addInit(program: CliCommand, io: CliIo): void {
         if (command.getOptionValueSource("availability") !== "default") {
           command.error("error: --availability cannot be used with --force-new-cluster");
         }
-        if (hasNodeTimeouts(options) || options.encryptNetworks === true) {
+        if (hasNodeTimeouts(options) || options.encryptNetworks !== undefined) {
           command.error("error: use `swarm-node update` after the recovery");
         }
         await withClient(command, io, (client) => recoverSwarm(client, options, io));
@@ -142,12 +138,6 @@ function addInit(program: CliCommand, io: CliIo): void {
           loopbackNote(address);
         const both = { worker: tokens.Worker, manager: tokens.Manager };
         print({ nodeId, address, tokens: both }, () => text, options, io);
-        if (
-          options.encryptNetworks !== true &&
-          isPublicAddress(info.Swarm.NodeAddr.replace(/^\[|]$/g, ""))
-        ) {
-          printWarnings([UNENCRYPTED_WARNING], io);
-        }
       });
     });
 }

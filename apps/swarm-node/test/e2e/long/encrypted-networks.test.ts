@@ -8,7 +8,6 @@ import {
   formSwarm,
   lines,
   type LocalNode,
-  removeWireGuardSockets,
   waitUntil,
 } from "@waggle/local-swarm/testing";
 import { type Capture, createHosts, type Host, type Hosts, startCapture } from "@waggle/test-hosts";
@@ -78,7 +77,6 @@ describe("encrypted networks, where h3 has no WireGuard", { tags }, () => {
 
   afterAll(async () => {
     await Promise.all(nodes.map((node) => node.stop()));
-    await removeWireGuardSockets(hosts);
     await set?.close();
   });
 

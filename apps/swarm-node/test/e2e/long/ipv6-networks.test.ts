@@ -6,7 +6,6 @@ import {
   formSwarm,
   lines,
   type LocalNode,
-  removeWireGuardSockets,
   waitUntil,
 } from "@waggle/local-swarm/testing";
 import { createHosts, type Host, type Hosts, loadTestImage } from "@waggle/test-hosts";
@@ -82,7 +81,6 @@ describe("networks with IPv6, on nodes with IPv6 addresses", { tags }, () => {
 
   afterAll(async () => {
     await Promise.all(nodes.map((node) => node.stop()));
-    await removeWireGuardSockets(hosts);
     await set?.close();
   });
 

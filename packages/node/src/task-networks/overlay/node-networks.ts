@@ -24,15 +24,11 @@ import { ingressRedirectOf, toTaskNetwork } from "./task-network.ts";
 
 export interface NodeNetworksOptions extends Pick<
   NodeContext,
-  | "dataDirectory"
-  | "program"
-  | "platform"
-  | "logger"
-  | "usesOverlay"
-  | "conditions"
-  | "storesSecrets"
+  "dataDirectory" | "program" | "platform" | "logger" | "usesOverlay" | "conditions"
 > {
   readonly nodeId: string;
+  /** Whether the WireGuard key may be on the disk. */
+  readonly storesKey: boolean;
   /** This node's advertised address, without port. */
   readonly address: string;
   /** Behind NAT, the address of this machine that `address` leads to. Default: `address`. */
@@ -98,9 +94,7 @@ export interface NodeNetworks extends TaskNetworks {
   close(options: { readonly keep: boolean }): Promise<void>;
 }
 
-const NEW_KEY =
-  "waiting until the managers pass on this node's new key for encrypted networks. To keep the key over a reboot, run the" +
-  " node with --store-secrets";
+const NEW_KEY = "waiting until the managers pass on this node's new key for encrypted networks";
 
 /** The networks of a host that supports them. */
 export class HostNodeNetworks implements NodeNetworks {

@@ -4,7 +4,7 @@ import * as z from "zod";
 import type { NodeContext } from "../../base/context.ts";
 import { codeOf, messageOf } from "../../base/errors.ts";
 
-type Context = Pick<NodeContext, "dataDirectory" | "platform" | "logger" | "storesSecrets">;
+type Context = Pick<NodeContext, "dataDirectory" | "platform" | "logger">;
 
 /**
  * The file that persists the WireGuard key. Other nodes learn a new key only from the managers, so
@@ -19,13 +19,11 @@ const fileSchema = z.object({
   key: z.string().regex(/^[\dA-Za-z+/]{42}[AEIMQUYcgkosw048]=$/),
 });
 
-/**
- * The options that keep the key on disk. Without `storesSecrets`, deletes it there. Never rejects.
- */
+/** The options that keep the key on disk. Without `storesKey`, deletes it there. Never rejects. */
 export async function storedKeyOptions(
-  context: Context,
+  context: Context & { readonly storesKey: boolean },
 ): Promise<Pick<HostNetworkOptions, "wireGuardKey" | "onWireGuardKey">> {
-  if (context.storesSecrets !== true) {
+  if (!context.storesKey) {
     await deleteStoredKey(context);
     return {};
   }

@@ -34,12 +34,12 @@ async function setup() {
     };
     return Promise.resolve(host as HostNetwork);
   };
-  const boot = (storesSecrets: boolean) =>
+  const boot = (storesKey: boolean) =>
     openNodeNetworks({
       nodeId: "node",
       address: "192.0.2.1",
       dataDirectory,
-      storesSecrets,
+      storesKey,
       program: { version: "", nameStandIn: [""] },
       platform: { ...systemPlatform, hostNetwork: { ...systemPlatform.hostNetwork, open } },
       conditions: createConditions(logger),
@@ -48,7 +48,7 @@ async function setup() {
   return { dataDirectory, boot };
 }
 
-test("the WireGuard key survives a reboot only while the node stores secrets", async () => {
+test("the WireGuard key survives a reboot unless the node may store no keys", async () => {
   const { dataDirectory, boot } = await setup();
   await writeFile(join(dataDirectory, WIREGUARD_KEY_FILE), "damaged");
   const { wireGuardKey: first } = await boot(true);
@@ -70,6 +70,6 @@ test("a task in an encrypted network waits while other nodes expect a former key
       signal: new AbortController().signal,
     });
   };
-  await expect(joinWith("former")).rejects.toThrow("--store-secrets");
+  await expect(joinWith("former")).rejects.toThrow("new key");
   expect(await joinWith(networks.wireGuardKey)).toHaveLength(1);
 });

@@ -24,7 +24,10 @@ export interface ClusterSpec extends Annotations {
   readonly forceRotate?: number | undefined;
   /** Whether managers need the unlock key after each start. Default: no. */
   readonly autolock?: boolean | undefined;
-  /** Whether all networks are encrypted, including those without the option. Default: no. */
+  /**
+   * Whether all networks are encrypted, including those without the option. Absent in swarms of
+   * 0.30.0 that do not encrypt: nobody has decided yet.
+   */
   readonly encryptNetworks?: boolean | undefined;
   /** Time from the crash of a node until it is marked as down. Default: `DEFAULT_NODE_DOWN_MS`. */
   readonly nodeDownMs?: number | undefined;
