@@ -35,6 +35,12 @@ export function ipText(ip: Uint8Array): string {
   return `${groups.slice(0, start).join(":")}::${groups.slice(start + length).join(":")}`;
 }
 
+/** Whether only this machine can reach the address. */
+export function isLoopback(ip: Uint8Array): boolean {
+  const text = ipText(ip);
+  return text === "::1" || text.startsWith("127.");
+}
+
 /** Whether 16 bytes are an IPv4-mapped address, `::ffff:192.0.2.1`. */
 function isMapped(ip: Uint8Array): boolean {
   return ip[10] === 0xff && ip[11] === 0xff && ip.subarray(0, 10).every((byte) => byte === 0);

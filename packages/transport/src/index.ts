@@ -9,6 +9,7 @@ export type {
   Datagram,
   DatagramSocket,
   DialOptions,
+  LayerOptions,
   Listener,
   ListenOptions,
   Transport,

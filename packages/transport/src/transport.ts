@@ -44,7 +44,13 @@ export interface Connection {
   readonly closed: Promise<TransportError | undefined>;
 }
 
-export interface DialOptions {
+/** What a transport tells the one that it wraps. */
+export interface LayerOptions {
+  /** The caller encrypts and authenticates the data, so they may leave the machine. */
+  readonly isSecured?: boolean;
+}
+
+export interface DialOptions extends LayerOptions {
   readonly protocol: string;
   /** The ID of the key to authenticate with. Default: the transport's first. */
   readonly keyId?: string;
@@ -56,7 +62,7 @@ export interface Listener {
   close(): Promise<void>;
 }
 
-export interface ListenOptions {
+export interface ListenOptions extends LayerOptions {
   /** With port 0, the system chooses a port. */
   readonly address: Address;
   /**
@@ -89,7 +95,7 @@ export interface DatagramSocket {
   close(): Promise<void>;
 }
 
-export interface BindOptions {
+export interface BindOptions extends LayerOptions {
   readonly address: Address;
   readonly onDatagram: (datagram: Datagram) => void;
 }

@@ -2,7 +2,7 @@ import { parseArgs } from "node:util";
 import type { Address } from "../address.ts";
 import type { SwimProfile } from "../options.ts";
 import type { Tags } from "../serf/core/tags.ts";
-import { ipBytes } from "../ip.ts";
+import { ipBytes, isLoopback } from "../ip.ts";
 import { parseAddress } from "../parse-address.ts";
 import { UsageError } from "./usage-error.ts";
 
@@ -14,6 +14,7 @@ export interface AgentArguments {
   readonly tags: Tags;
   readonly isSerf: boolean;
   readonly key: string | undefined;
+  readonly plaintext: boolean;
   readonly label: string | undefined;
   readonly profile: SwimProfile;
 }
@@ -31,13 +32,22 @@ export function parseArguments(texts: readonly string[]): AgentArguments | undef
   if (bind === undefined) throw new UsageError("--bind ADDRESS is required");
   if (name === undefined) throw new UsageError("--name NAME is required");
   if (!isProfile(profile)) throw new UsageError(`--profile must be one of ${profiles.join(", ")}`);
+  const listen = parseListen(bind);
+  const { key, plaintext } = values;
+  const ip = ipBytes(listen.host);
+  if (key === undefined && !plaintext && ip !== undefined && !isLoopback(ip)) {
+    throw new UsageError(
+      `without a key, anyone who reaches ${listen.host} could join: give --key, or --plaintext`,
+    );
+  }
   return {
-    listen: parseListen(bind),
+    listen,
     name,
     seeds: values.join.map((text) => addressOf(text, "--join")),
     tags: Object.fromEntries(values.tag.map(parseTag)),
     isSerf: values.serf,
-    key: values.key,
+    key,
+    plaintext,
     label: values.label,
     profile,
   };
@@ -55,6 +65,7 @@ function parse(texts: readonly string[]) {
         serf: { type: "boolean", default: false },
         tag: { type: "string", multiple: true, default: [] },
         key: { type: "string" },
+        plaintext: { type: "boolean", default: false },
         label: { type: "string" },
         profile: { type: "string", default: "lan" },
       },

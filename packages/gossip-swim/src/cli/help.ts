@@ -1,16 +1,17 @@
 export const HELP = `gossip-agent: joins a cluster of HashiCorp memberlist or Serf and prints its events
 
   gossip-agent --bind ADDRESS[:PORT] --name NAME [--join HOST[:PORT]]… [--serf] [--tag KEY=VALUE]…
-               [--key BASE64] [--label TEXT] [--profile local|lan|wan|memberlist]
+               [--key BASE64 | --plaintext] [--label TEXT] [--profile local|lan|wan|memberlist]
 
-  --bind     IP address of this machine that other members can reach, for UDP and TCP; default port 7946
-  --name     name of this member, unique in the cluster
-  --join     address of a member; may be repeated. Addresses that do not answer are retried
-  --serf     join a Serf cluster
-  --tag      a tag of this member; may be repeated
-  --key      encryption key of the cluster: 16, 24 or 32 bytes in base64, as printed by 'serf keygen'
-  --label    name of the cluster, if it has one
-  --profile  timing of failure detection; default 'lan'
+  --bind       IP address of this machine that other members can reach, for UDP and TCP; default port 7946
+  --name       name of this member, unique in the cluster
+  --join       address of a member; may be repeated. Addresses that do not answer are retried
+  --serf       join a Serf cluster
+  --tag        a tag of this member; may be repeated
+  --key        encryption key of the cluster: 16, 24 or 32 bytes in base64, as printed by 'serf keygen'
+  --plaintext  run without a key beyond loopback; anyone who reaches the address can then join
+  --label      name of the cluster, if it has one
+  --profile    timing of failure detection; default 'lan'
 
 Prints one line of JSON per event. The first one is about this member:
   {"event":"join","name":"b","addr":"127.0.0.3:7946","incarnation":1}

@@ -26,7 +26,7 @@ export async function startMember(
   given: AgentArguments,
   warn: (message: string) => void,
 ): Promise<AgentMember> {
-  const { isSerf, name, listen, tags, label, profile } = given;
+  const { isSerf, name, listen, tags, label, profile, plaintext } = given;
   const keyRing = given.key === undefined ? undefined : createKeyRing([given.key]);
   const warned = new Set<string>();
   const onCoreEvent = (event: CoreEvent): void => {
@@ -36,7 +36,7 @@ export async function startMember(
     warned.add(message);
     warn(message);
   };
-  const options = { name, listen, label, profile, keyRing, onCoreEvent };
+  const options = { name, listen, label, profile, keyRing, plaintext, onCoreEvent };
   if (isSerf) return await startSerfMember({ ...options, tags });
   // Without Serf, only applications use the tags. They are stored in Serf's format.
   const meta = Object.keys(tags).length === 0 ? undefined : encodeTags(tags);

@@ -5,9 +5,10 @@ import type { SwimSocketsCounts } from "./counts.ts";
 import { createSwimSockets, type SwimSockets } from "./sockets.ts";
 import { createSwimDriver } from "../driver/create-driver.ts";
 import { SwimError } from "../errors.ts";
-import { ipBytes } from "../ip.ts";
+import { ipBytes, isLoopback } from "../ip.ts";
 import { resolveConfig } from "../options.ts";
 import { checkAddress, requireHost } from "../parse-address.ts";
+import { SecurityError } from "../security/errors.ts";
 import { encryptedStreamBytesMax } from "../security/limits.ts";
 import { openPacket, packetOverheadBytes, sealPacket } from "../security/packet.ts";
 import { createSecurity, type Security, type SecurityOptions } from "../security/security.ts";
@@ -23,6 +24,11 @@ export interface SwimMemberOptions
    * `::`.
    */
   readonly advertise?: Address | undefined;
+  /**
+   * Allows a member without `keyRing` beyond loopback. Anyone who reaches it can then join, and read
+   * and change what it knows. Default false.
+   */
+  readonly plaintext?: boolean | undefined;
 }
 
 /** A member with its own sockets. */
@@ -56,6 +62,7 @@ export async function startSwimMember(options: SwimMemberOptions): Promise<SwimM
   requireHost(options.listen, "'listen'");
   if (options.advertise) checkAddress(options.advertise, "'advertise'");
   const security = createSecurity(options);
+  requireProtection(options);
   const config = resolveConfig(options);
   let driver: SwimDriver | undefined;
   let packetsRefused = 0;
@@ -94,6 +101,25 @@ export async function startSwimMember(options: SwimMemberOptions): Promise<SwimM
     close,
     [Symbol.asyncDispose]: close,
   };
+}
+
+/** A member that advertises another address is reached through it, wherever it listens. */
+function requireProtection({
+  listen,
+  advertise = listen,
+  keyRing,
+  plaintext,
+}: SwimMemberOptions): void {
+  if (keyRing !== undefined || plaintext === true) return;
+  for (const { host } of [listen, advertise]) {
+    // An IPv6 address may have a zone. A text that is no address fails later, with its own error.
+    const ip = ipBytes(host.replace(/%.*/, ""));
+    if (ip === undefined || isLoopback(ip)) continue;
+    throw new SecurityError(
+      "invalid-argument",
+      `without a key, anyone who reaches ${host} could join: pass the same 'keyRing' to all members, or set 'plaintext: true'`,
+    );
+  }
 }
 
 function createDriver(

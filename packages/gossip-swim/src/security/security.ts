@@ -10,7 +10,7 @@ export const LABEL_MARK = 244;
  * Protection against other clusters and outsiders. All nodes of a cluster need the same options.
  */
 export interface SecurityOptions {
-  /** The shared encryption keys. Default: none, no encryption. */
+  /** The shared encryption keys. Default: none, which needs loopback or `plaintext`. */
   readonly keyRing?: KeyRing | undefined;
   /**
    * Name of the cluster, 1 to 255 bytes. Prevents nodes of two clusters from mixing by mistake. It

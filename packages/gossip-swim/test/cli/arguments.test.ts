@@ -6,7 +6,7 @@ const parse = (text: string) => parseArguments(text.split(" "));
 test("parses all options", () => {
   expect(
     parse(
-      "--bind 127.0.0.2:1 --name a --join b.example:2 --join [::1]:3 --join ::1 --tag k=v=w --tag x= --serf --key K --label L --profile wan",
+      "--bind 127.0.0.2:1 --name a --join b.example:2 --join [::1]:3 --join ::1 --tag k=v=w --tag x= --serf --key K --plaintext --label L --profile wan",
     ),
   ).toEqual({
     listen: { host: "127.0.0.2", port: 1 },
@@ -17,7 +17,7 @@ test("parses all options", () => {
       { host: "::1", port: 7946 },
     ],
     tags: { k: "v=w", x: "" },
-    ...{ isSerf: true, key: "K", label: "L", profile: "wan" },
+    ...{ isSerf: true, key: "K", plaintext: true, label: "L", profile: "wan" },
   });
 });
 
@@ -25,7 +25,7 @@ test("uses defaults for missing options", () => {
   expect(parse("--bind 127.0.0.2 --name a")).toEqual({
     listen: { host: "127.0.0.2", port: 7946 },
     ...{ name: "a", seeds: [], tags: {}, isSerf: false, profile: "lan" },
-    ...{ key: undefined, label: undefined },
+    ...{ key: undefined, plaintext: false, label: undefined },
   });
   expect(parse("--help")).toBeUndefined();
 });

@@ -91,8 +91,14 @@ test("exits with 1 and a message if the address is in use", async () => {
   expect(err.join(" ")).toContain("Another process uses this port");
 });
 
-test("exits with 1 and a message if the address is not local", async () => {
+test("needs a key or --plaintext beyond loopback", async () => {
   const { status, err } = run("--bind 192.0.2.1:0 --name a");
+  expect(await status).toBe(2);
+  expect(err.join(" ")).toContain("give --key, or --plaintext");
+});
+
+test("exits with 1 and a message if the address is not local", async () => {
+  const { status, err } = run("--bind 192.0.2.1:0 --name a --plaintext");
   expect(await status).toBe(1);
   expect(err.join(" ")).toContain("This machine does not have the address");
 });

@@ -68,14 +68,22 @@ test("an address without a listener is reported", async () => {
   await expect(member.driver.join([gone.address])).rejects.toThrow("ECONNREFUSED");
 });
 
+test.each([
+  { listen: { host: "0.0.0.0", port: 0 }, advertise: { host: "127.0.0.1", port: 7946 } },
+  { listen: { host: "fe80::1%lo", port: 0 } },
+  { advertise: { host: "192.0.2.1", port: 7946 }, label: "no key" },
+])("beyond loopback, a member needs a key: %j", async (options) => {
+  await expect(start(options)).rejects.toThrow("'keyRing'");
+});
+
 test("a wildcard address cannot be advertised", async () => {
   const everywhere = { host: "0.0.0.0", port: 0 };
-  await expect(start({ listen: everywhere })).rejects.toMatchObject({
+  await expect(start({ listen: everywhere, plaintext: true })).rejects.toMatchObject({
     code: "invalid-argument",
     message: expect.stringContaining("advertise") as string,
   });
   const advertise = { host: "127.0.0.1", port: 7946 };
-  const member = await start({ listen: everywhere, advertise });
+  const member = await start({ listen: everywhere, advertise, ...withKey() });
   expect(member.driver.members()[0]!.address).toEqual(advertise);
 });
 

@@ -11,7 +11,12 @@ export const systemNetwork: NetworkPort = {
     const sharedPorts = createSharedPorts();
     const { connectTimeoutMs } = options;
     return {
-      plain: createTcpTransport({ sharedPorts, ...(connectTimeoutMs && { connectTimeoutMs }) }),
+      // The node seals each connection, but also uses the bare transport to test a port.
+      plain: createTcpTransport({
+        sharedPorts,
+        plaintext: true,
+        ...(connectTimeoutMs && { connectTimeoutMs }),
+      }),
       tls: createTlsTransport({ ...options, sharedPorts, credentials: { roots: [] } }),
     };
   },

@@ -12,6 +12,15 @@ import {
 import type { SharedPorts } from "./shared-ports.ts";
 
 /** Options of {@link createTcpTransport}. */
+export interface TcpTransportOptions extends NodeTransportOptions {
+  /**
+   * Allows addresses beyond loopback without encryption or authentication. A sealed transport that
+   * wraps this one does not need it. Default false.
+   */
+  readonly plaintext?: boolean;
+}
+
+/** The options that TCP and TLS transports share. */
 export interface NodeTransportOptions {
   readonly limits?: Partial<TransportLimits>;
   /** Maximum number of connections per listener, including incomplete handshakes. Default 4,096. */

@@ -8,6 +8,7 @@ import type {
   BindOptions,
   DatagramSocket,
   DialOptions,
+  LayerOptions,
   Listener,
   Transport,
 } from "../transport.ts";
@@ -15,7 +16,8 @@ import type { NodeConnection } from "./connection.ts";
 import { bindNode } from "./datagram.ts";
 import { dialNode } from "./dial.ts";
 import { listenNode } from "./listener.ts";
-import { type NodeSettings, type NodeTransportOptions, resolveNodeOptions } from "./options.ts";
+import { requireLoopback } from "./loopback.ts";
+import { type NodeSettings, resolveNodeOptions, type TcpTransportOptions } from "./options.ts";
 import { type ListenOptionsOf, plainSocketLayer, type SocketLayer } from "./socket-layer.ts";
 
 /** Counters of a transport since its creation, and current sizes. */
@@ -44,11 +46,14 @@ export interface NodeTransport extends Transport {
 
 /**
  * Creates a transport with TCP streams and UDP datagrams. It opens no socket before `dial`,
- * `listen` or `bind` is called.
+ * `listen` or `bind` is called. These refuse addresses beyond loopback, unless a sealed transport
+ * wraps it or `plaintext` is set.
  * @throws TransportError `invalid-argument`.
  */
-export function createTcpTransport(options: NodeTransportOptions = {}): NodeTransport {
-  return new TcpUdpTransport(resolveNodeOptions(options), plainSocketLayer);
+export function createTcpTransport(options: TcpTransportOptions = {}): NodeTransport {
+  return new TcpUdpTransport(resolveNodeOptions(options), plainSocketLayer, {
+    isLoopbackOnly: options.plaintext !== true,
+  });
 }
 
 /** TCP and UDP, with a layer between TCP and frames. */
@@ -64,16 +69,23 @@ export class TcpUdpTransport<C extends NodeConnection> implements NodeTransport 
   readonly #listeners = new Set<Listener | DatagramSocket>();
   readonly #shutdown = new AbortController();
   readonly #layer: SocketLayer<C>;
+  readonly #isLoopbackOnly: boolean;
 
-  constructor(settings: NodeSettings, layer: SocketLayer<C>) {
+  constructor(
+    settings: NodeSettings,
+    layer: SocketLayer<C>,
+    { isLoopbackOnly = false }: { readonly isLoopbackOnly?: boolean } = {},
+  ) {
     this.settings = settings;
     this.#layer = layer;
+    this.#isLoopbackOnly = isLoopbackOnly;
   }
 
   async dial(to: Address, options: DialOptions): Promise<C> {
     checkAddress(to, 1);
     checkProtocolName(options.protocol);
     this.#checkOpen();
+    this.#checkReach(to, options);
     const controller = new AbortController();
     const releases = [this.#shutdown.signal, options.signal].map((signal) =>
       onAbort(signal, () => controller.abort(signal?.reason)),
@@ -93,12 +105,14 @@ export class TcpUdpTransport<C extends NodeConnection> implements NodeTransport 
   async listen(options: ListenOptionsOf<C>): Promise<Listener> {
     checkAddress(options.address, 0);
     this.#checkOpen();
+    this.#checkReach(options.address, options);
     return this.#keep(await listenNode(this, this.#layer.listener(options), options));
   }
 
   async bind(options: BindOptions): Promise<DatagramSocket> {
     checkAddress(options.address, 0);
     this.#checkOpen();
+    this.#checkReach(options.address, options);
     return this.#keep(await bindNode(this, options));
   }
 
@@ -136,6 +150,10 @@ export class TcpUdpTransport<C extends NodeConnection> implements NodeTransport 
     }
     this.#listeners.add(opened);
     return opened;
+  }
+
+  #checkReach(address: Address, { isSecured }: LayerOptions): void {
+    if (this.#isLoopbackOnly && isSecured !== true) requireLoopback(address);
   }
 
   #checkOpen(): void {

@@ -102,7 +102,7 @@ class SealingTransport implements SealedTransport {
       throw new TransportError("invalid-argument", `this transport has no key '${keyId}'`);
     }
     const innerOptions = { protocol: INNER_PROTOCOL, ...(signal === undefined ? {} : { signal }) };
-    const connection = await this.#inner.dial(to, innerOptions);
+    const connection = await this.#inner.dial(to, { ...innerOptions, isSecured: true });
     const release = onAbort(signal, () => connection.destroy(dialAborted(signal, to)));
     try {
       return await this.#establish(connection, (over) =>
@@ -118,6 +118,7 @@ class SealingTransport implements SealedTransport {
     const gate = { pending: 0, closed: false };
     const listener = await this.#inner.listen({
       address: options.address,
+      isSecured: true,
       frameBytesMax: HANDSHAKE_BYTES_MAX,
       onConnection: (connection) => {
         if (gate.pending >= this.#settings.pendingHandshakesMax) {
@@ -143,6 +144,7 @@ class SealingTransport implements SealedTransport {
     const sealer = new DatagramSealer();
     const socket = await this.#inner.bind({
       address: options.address,
+      isSecured: true,
       onDatagram: ({ from, data }) => {
         const opened = opener.open(this.#keys, data);
         if (opened === undefined) this.#counters.datagramsDropped += 1;

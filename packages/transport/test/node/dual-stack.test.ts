@@ -12,7 +12,7 @@ afterEach(async () => {
 
 /** A transport that listens and binds at the host, and what came in there. */
 async function nodeAt(host: string) {
-  const transport = createTcpTransport();
+  const transport = createTcpTransport({ plaintext: true });
   closers.push(() => transport.close());
   const datagrams: Datagram[] = [];
   const connections: Connection[] = [];

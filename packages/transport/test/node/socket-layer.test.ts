@@ -21,7 +21,7 @@ afterEach(async () => {
 });
 
 function transportOf(options: NodeTransportOptions = {}): NodeTransport {
-  const transport = createTcpTransport(options);
+  const transport = createTcpTransport({ plaintext: true, ...options });
   closers.push(() => transport.close());
   return transport;
 }
