@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import { messageOf, RelayError } from "./errors.ts";
 import type { HostCertificate, Route, TrustedProxies } from "./http-types.ts";
 import { isForwarded, isToken } from "./http/fields.ts";
-import { toSubnetList } from "./http/routing/subnets.ts";
+import { toSubnetLists } from "./http/routing/subnets.ts";
 import { HOLD_MS_MAX, ID_LENGTH_MAX, PROXY_SUBNETS_MAX } from "./limits.ts";
 import type { Address, Listener, Peer, Target } from "./types.ts";
 
@@ -79,7 +79,7 @@ function isPrefix(prefix: string, path: string): boolean {
 
 function checkSubnets(name: string, subnets: readonly string[]): void {
   try {
-    toSubnetList(subnets);
+    toSubnetLists(subnets);
   } catch (error) {
     throw invalid(`${name} must be a list of addresses and subnets: ${messageOf(error)}`, error);
   }
@@ -97,7 +97,7 @@ export function problemOfProxies(proxies: TrustedProxies): string | undefined {
   try {
     checkInteger("the number of subnets", proxies.subnets.length, [0, PROXY_SUBNETS_MAX]);
     checkOneOf("proxyProtocol", proxies.proxyProtocol ?? "optional", ["optional", "required"]);
-    toSubnetList(proxies.subnets);
+    toSubnetLists(proxies.subnets);
     return undefined;
   } catch (error) {
     return `the trusted proxies are invalid: ${messageOf(error)}`;

@@ -1,5 +1,4 @@
 // Translates the middlewares of a router. One that is not known here closes its routes.
-import { BlockList, isIPv6 } from "node:net";
 import { MIDDLEWARES_MAX } from "../limits.ts";
 import { isSubnet } from "../stack/route-keys.ts";
 import { readHeaders } from "./headers.ts";
@@ -203,14 +202,9 @@ function apply(
 
 /** Returns why an allow list would admit other clients than in Traefik. */
 function checkRanges(ranges: readonly string[]): string | undefined {
-  if (!ranges.every(isSubnet)) return "Traefik rejects a range that is no IP address or subnet";
-  const subnets = new BlockList();
-  for (const [address = "", bits] of ranges.map((range) => range.split("/"))) {
-    if (isIPv6(address) && Number(bits) < 96) subnets.addSubnet(address, Number(bits), "ipv6");
-  }
-  return subnets.check("::ffff:0:0", "ipv6") && !ranges.includes("0.0.0.0/0")
-    ? "in a route, a subnet such as ::/0 also admits all of IPv4. Write 2000::/3"
-    : undefined;
+  return ranges.every(isSubnet)
+    ? undefined
+    : "Traefik rejects a range that is no IP address or subnet";
 }
 
 function addRedirect(effects: Effects, options: Settings): void {

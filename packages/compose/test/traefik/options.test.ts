@@ -49,7 +49,7 @@ const MIDDLEWARES: Options = {
     + . inFlightReq.amount=5 errors.status=500 grpcWeb.allowOrigins=* contentType=true`,
   closed: `
     ${USERS} + basicauth. headerField=X-User user=a removeHeader=yes
-    + ipAllowList.sourceRange= ::/0 10.0.0.0/8,office
+    + ipAllowList.sourceRange=10.0.0.0/8,office
     ipallowlist.sourcerange=10.0.0.0/8 + ipallowlist.ipStrategy. depth=1 excludedIPs=::1
     redirectscheme.scheme=https + redirectscheme. port=8443 scheme=http
     compress=true + . compress=false retry.attempts=2 compress.level=9

@@ -10,7 +10,6 @@ import { meetsConstraints } from "../../planner/placement.ts";
 import { canUseRelay, fitsOverlayNode } from "../../planner/task-relay.ts";
 import { usesIngress } from "../../rules/endpoints/allocate.ts";
 import { GROW_INGRESS, ingressShortage } from "../../rules/endpoints/ingress.ts";
-import { allowListWarnings } from "../../rules/routes/allow-lists.ts";
 import { templateWarnings } from "../validate/templates.ts";
 
 /** On Linux, only root may open lower ports by default. */
@@ -25,7 +24,6 @@ export function serviceWarnings(view: View, spec: ServiceSpec): readonly string[
     ...ingressWarnings(view, spec),
     ...hostnameWarnings(view, spec),
     ...templateWarnings(spec),
-    ...allowListWarnings(spec),
   ];
 }
 

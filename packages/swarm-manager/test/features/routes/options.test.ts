@@ -23,17 +23,3 @@ test.for<[Record<string, string>, object]>([
     expect(unlockRoute({ ...sent!, htpasswd: "" }).htpasswd).toBe(keys["password"] && "");
   },
 );
-
-test.for([
-  ["::/0", true],
-  ["10.0.0.0/8, ::1/8", true],
-  ["::ffff:0:0/96", true],
-  ["::/0, 0.0.0.0/0", false],
-  ["2000::/3, ::1, ::/96, ::ffff:a00:0/104", false],
-] as const)("the allow list %s is accepted, with a warning: %s", async ([allow, isWarned]) => {
-  const swarm = await startServing();
-  await swarm.deploy(routed("web", { allow }));
-  const { id } = swarm.store.view().byName("service", "web")!;
-  const text = (await swarm.api.getServiceWarnings(id)).join();
-  expect(text.includes("also admits every IPv4 address")).toBe(isWarned);
-});

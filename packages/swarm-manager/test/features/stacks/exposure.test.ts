@@ -54,7 +54,6 @@ test.each([
   ["loses its password and its allow list", [web({ ...locked, ...office })], [web({})]],
   ["allow list. It would be open to everyone who has the password", [web(office)], [web(locked)]],
   ["an allow list, but the new route b.test has none", [web(office)], [web({ host: "b.test" })]],
-  ["also admits every IPv4 address", [web(office)], [web({ allow: "::/0" })]],
   ["tls-lost: a.test loses TLS", [web({})], [routed("new", plain)]],
   ["TLS, but the new route b.test has none", [web({})], [web({ ...plain, host: "b.test" })]],
   ["of db loses its bind to loopback", [db(local)], [db({ address: "0.0.0.0" })]],

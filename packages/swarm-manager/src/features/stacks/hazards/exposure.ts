@@ -4,7 +4,6 @@
 import { BlockList, isIPv6 } from "node:net";
 import type { PortConfig, Route, Service, View } from "@waggle/swarm-state";
 import { isProtected, routesOf, wildcardOf } from "@waggle/swarm-state/internal";
-import { allowListWarnings } from "../../../rules/routes/allow-lists.ts";
 import { type OwnedRoute, routesOfHost } from "../../../rules/routes/sites.ts";
 import { deployedServices } from "../../../rules/stack-members.ts";
 import type { Hazard } from "../api.ts";
@@ -32,19 +31,10 @@ export function exposureHazards({ views, request: { name } }: TriedDeployment): 
   return [
     ...[...hosts].flatMap((host) => hostLosses(views, host)),
     ...movedRouteLosses(views, before, after),
-    ...[...wideLists(next).difference(wideLists(old))].map((message) => ({
-      code: "route-opened",
-      message,
-    })),
     ...old
       .flatMap((service) => portLosses(views, service, next))
       .map((text) => ({ code: "port-opened", message: `${text} ${CHECK_FILES}` })),
   ];
-}
-
-/** The allow lists that admit more than they seem to. */
-function wideLists(services: readonly Service[]): Set<string> {
-  return new Set(services.flatMap(({ spec }) => allowListWarnings(spec)));
 }
 
 function opened(text: string): Hazard {
