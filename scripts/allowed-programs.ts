@@ -13,7 +13,7 @@ const BASIC_PROGRAMS = names(`
 `);
 // Without `/proc`, nodes and tests ask `ps`. A bare Linux does not have it.
 if (process.platform !== "linux") BASIC_PROGRAMS.push("ps");
-// Only a node of root needs it, to run a bundle as another user.
+// Only a node of root needs it, to run a process as another user.
 if (process.getuid?.() === 0) BASIC_PROGRAMS.push("setpriv");
 
 /**

@@ -149,9 +149,10 @@ const dockerExecutor: Layers = [
 const processExecutor: Layers = [
   ["environment.ts", "identity.ts", "invocation.ts", "limits.ts", "options.ts"],
   ["logs", "output-watch.ts", "paths.ts", "shell.ts", "task-files.ts", "usage.ts"],
-  ["bundle.ts", "command.ts", "exit.ts", "groups", "process-state.ts"],
+  ["command.ts", "exit.ts", "groups", "process-state.ts"],
   ["folder-watch.ts", "kernel-settings.ts", "launch.ts", "network", "user.ts"],
-  ["access", "health", "mounts"],
+  "own-users.ts",
+  ["access", "bundle.ts", "health", "mounts"],
   ["controller.ts", "discard.ts"],
   ["abandoned.ts", "executor.ts"],
   "index.ts",

@@ -7,7 +7,7 @@ services:
     # With the image `process`, this folder is brought to the nodes as it is.
     build: .
     command: [node, web.mjs]
-    # Empty: `nobody` on a node of root.
+    # Empty: a user of its own, on a node that runs as root.
     user: ${RUN_AS:-}
     ports: ["${WEB_PORT:-8080}:3000"]
     environment:

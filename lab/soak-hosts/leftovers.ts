@@ -24,7 +24,10 @@ export async function recordHost(machine: Machine): Promise<() => Promise<string
     const processes = (await host.processes())
       .filter((pid) => pid !== node.pid && !ENGINE_PROGRAMS.includes(readProc(pid, "comm")))
       .map((pid) => `process ${readProc(pid, "cmdline").replaceAll("\0", " ")}`);
-    const folders = await listFolder(join(node.dataDirectory, "processes"));
+    // The users of services outlive their tasks.
+    const folders = (await listFolder(join(node.dataDirectory, "processes"))).filter(
+      (line) => !line.endsWith("/users.d"),
+    );
     const files = (await machine.filesInMemory()).map((path) => `file ${path}`);
     return [...traces, ...processes, ...folders, ...files].map(
       (line) => `${machine.name}: ${line.trim()}`,

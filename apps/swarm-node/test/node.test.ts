@@ -70,6 +70,8 @@ describe.concurrent("a node in this process", () => {
       TaskTemplate: {
         ContainerSpec: {
           Image: "process",
+          // It may use the test's private folder.
+          User: `${process.getuid?.()}:${process.getgid?.()}`,
           Args: [process.execPath, "-e", `${first};setInterval(() => undefined, 1000)`],
         },
       },

@@ -38,7 +38,7 @@ export async function startWebServer(swarm: HostSwarm): Promise<WebServer> {
   await docker(
     manager,
     `service create -d --name web --network front -p ${PUBLISHED_PORT}:80 --constraint node.hostname==h2`,
-    ...["process", "nginx", "-e", "stderr", "-c", config],
+    ...["--user=root", "process", "nginx", "-e", "stderr", "-c", config],
   );
   const ask = () => rateOf(`${client.address}:${PUBLISHED_PORT}`, LOADS[0], 1, client.command([]));
   await waitUntil("nginx to answer", ask, { pollMs: 500 });

@@ -46,7 +46,7 @@ export async function measureOneRoute({ rounds, isQuick, say }: PartOptions): Pr
     Name: "web",
     Labels: { "waggle.route.host": NAME, "waggle.route.port": "80" },
     TaskTemplate: {
-      ContainerSpec: { Image: "process", Args: await nginxOf(host, "80") },
+      ContainerSpec: { Image: "process", User: "root", Args: await nginxOf(host, "80") },
       Networks: [{ Target: "back" }],
     },
   });

@@ -30,6 +30,7 @@ const SETTINGS: Readonly<Record<string, string>> = {
   networks: "networks",
   oomScoreAdjust: "OOM score adjustment",
   openStdin: "open stdin",
+  ownUser: "users of processes",
   pids: "process limits",
   ports: "published ports",
   privileged: "privileged mode",

@@ -27,8 +27,8 @@ export async function deploySample(
   port: number,
   signal: AbortSignal,
 ): Promise<void> {
-  // The tasks of a node running as root run as `nobody`, who cannot execute a Node.js in a private
-  // home directory.
+  // The tasks of a node running as root are unprivileged, and cannot execute a Node.js in a
+  // private home directory.
   const user = isRoot() && !isOpenToAll(process.execPath) ? "root" : "";
   const env = { WEB_PORT: String(port), RUN_AS: user };
   const files = ["compose.yaml", "compose.route.yaml"];

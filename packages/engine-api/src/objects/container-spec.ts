@@ -137,11 +137,11 @@ const imageCopy = record<ImageCopy>("ImageCopy", {
 
 /**
  * The container spec without networks and credentials, which Docker's API keeps elsewhere. The
- * managers derive `templates`.
+ * managers derive `templates` and `ownUser`.
  */
 export type PlainContainerSpec = Omit<
   ContainerSpec,
-  "engineNetwork" | "registryAuth" | "templates"
+  "engineNetwork" | "registryAuth" | "templates" | "ownUser"
 >;
 
 export const containerSpec: Codec<PlainContainerSpec> = record<PlainContainerSpec>(

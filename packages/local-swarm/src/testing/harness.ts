@@ -44,6 +44,9 @@ export interface ProcessOptions {
   readonly constraint?: readonly string[];
 }
 
+/** The user of the test and its nodes, for a process that uses the test's private files. */
+export const NODE_USER: string = `${process.getuid?.()}:${process.getgid?.()}`;
+
 /** The spec of a service of plain processes. */
 export function processSpec(
   name: string,

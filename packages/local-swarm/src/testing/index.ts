@@ -5,6 +5,7 @@ export {
   isWorkingManager,
   killLeftTasks,
   LISTEN_ADDRESS,
+  NODE_USER,
   processSpec,
   SLEEPER,
   startDashboardSwarm,

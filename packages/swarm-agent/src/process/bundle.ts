@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { rm } from "node:fs/promises";
+import { chmod, chown, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Mount, Task } from "@waggle/swarm-state";
 import type { BundleStore } from "../bundles/bundle-store.ts";
@@ -9,13 +9,14 @@ import type { StepOptions } from "../executor.ts";
 import { isOwnFolder } from "../files/memory-folder.ts";
 import { isAccessible } from "../system/files.ts";
 import { isRoot } from "../system/processes.ts";
+import type { OwnUser } from "./own-users.ts";
 import type { TaskFiles } from "./task-files.ts";
 
 /** Where a task with a mount namespace sees its bundle. */
 const MOUNT_POINT = "/run/bundle";
 
-/** `nobody`. Numbers work on a node without that account too. */
-const UNPRIVILEGED_USER = "65534:65534";
+/** `nobody`, for a task without a user of its own. Numbers work without that account too. */
+const SHARED_USER = "65534:65534";
 
 /** The bundles of one process. */
 export interface ProcessBundles {
@@ -32,6 +33,12 @@ export interface ProcessBundles {
   release(): Promise<void>;
 }
 
+interface BundleOptions {
+  readonly files: TaskFiles;
+  readonly mayMount: boolean;
+  readonly ownUser: OwnUser | undefined;
+}
+
 /**
  * Reserves the bundles of a process task. On a node running as root, such a task defaults to an
  * unprivileged user, who cannot read the data directory. It therefore gets the bundle as a mount,
@@ -41,7 +48,7 @@ export interface ProcessBundles {
 export function holdBundles(
   store: BundleStore,
   task: Task,
-  { files, mayMount }: { readonly files: TaskFiles; readonly mayMount: boolean },
+  { files, mayMount, ownUser }: BundleOptions,
 ): ProcessBundles {
   store.hold(task);
   const { bundle, mounts = [], user } = task.spec.container;
@@ -51,10 +58,11 @@ export function holdBundles(
     stored !== undefined && mayMount
       ? { type: "bind", source: stored, target: MOUNT_POINT, readOnly: true }
       : undefined;
+  const isShared = bundle !== undefined && isRoot() && user === "" && ownUser === undefined;
   const container = {
     ...task.spec.container,
     ...(own && { mounts: [own, ...mounts] }),
-    user: bundle !== undefined && isRoot() && user === "" ? UNPRIVILEGED_USER : user,
+    user: isShared ? SHARED_USER : user,
   };
   return {
     task: store.withLocalMounts({ ...task, spec: { ...task.spec, container } }),
@@ -62,7 +70,8 @@ export function holdBundles(
     provide: async (options) => {
       await store.provide(task.id, options);
       if (isCopied) {
-        await copy(stored, files).catch(failAs("temporary", "could not copy the bundle"));
+        const group = (await ownUser?.account())?.id;
+        await copy(stored, files, group).catch(failAs("temporary", "could not copy the bundle"));
       }
     },
     release: async () => {
@@ -79,12 +88,17 @@ export async function removeBundleCopy(files: TaskFiles): Promise<void> {
   }
 }
 
-async function copy(stored: string, files: TaskFiles): Promise<void> {
+/** With `group`, nobody else can read the copy. */
+async function copy(stored: string, files: TaskFiles, group: number | undefined): Promise<void> {
   const folder = bundleCopyPath(files);
   if ((await isOwnFolder(folder)) && (await isAccessible(join(folder, "complete")))) return;
   await removeBundleCopy(files);
   // Fails if another user has taken the name.
   const parent = await SafeTreeWriter.create(folder);
+  if (group !== undefined) {
+    await chown(folder, 0, group);
+    await chmod(folder, 0o750);
+  }
   await (await SafeTreeWriter.create(join(folder, "files"))).addTree(stored);
   await parent.addFolder("complete");
 }

@@ -40,6 +40,7 @@ import { keepResolverFilesMounted } from "./mounts/remount-resolver-files.ts";
 import type { ProcessMounts } from "./mounts/process-mounts.ts";
 import type { ProcessNetwork } from "./network/process-network.ts";
 import { OutputWatch } from "./output-watch.ts";
+import type { OwnUser } from "./own-users.ts";
 import { isLaunched, isOver, observeProcess, signalGroup, signalMain } from "./process-state.ts";
 import type { ProcessState } from "./process-state.ts";
 import type { TaskFiles } from "./task-files.ts";
@@ -54,6 +55,7 @@ export interface ProcessControllerOptions {
   readonly limits: ProcessLimits;
   readonly mounts: ProcessMounts;
   readonly bundles?: ProcessBundles | undefined;
+  readonly ownUser?: OwnUser | undefined;
   /**
    * Resolves the command, its environment and its working directory. Rejects if that is not
    * possible.
@@ -425,6 +427,7 @@ class ProcessController implements Controller {
     await this.#options.network.remove();
     await this.#options.mounts.remove();
     await this.#options.bundles?.release();
+    await this.#options.ownUser?.release();
     await this.#collector.collect({ final: true }).catch(() => undefined);
     this.#outputEnded = true;
     this.#output?.close();

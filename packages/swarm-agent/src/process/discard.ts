@@ -9,6 +9,7 @@ import { removeGroups } from "./groups/control-groups.ts";
 import { KILLED_POLL_MS } from "./limits.ts";
 import { removePrivateFolder } from "./mounts/private-folder.ts";
 import { removeNamespace } from "./network/namespace.ts";
+import { removeTemporaryHome } from "./own-users.ts";
 import { observeProcess, signalGroup } from "./process-state.ts";
 import type { TaskFiles } from "./task-files.ts";
 
@@ -38,5 +39,6 @@ export async function discardProcess(
   await removeNamespace(taskId);
   await removePrivateFolder(files);
   await removeBundleCopy(files);
+  await removeTemporaryHome(files);
   await files.remove();
 }

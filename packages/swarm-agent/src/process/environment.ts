@@ -67,17 +67,25 @@ export function environmentOf(
 
 /**
  * Separates variables with names that a shell does not support, e.g. `a.b`. These are set with
- * `env` in front of the command.
+ * `env` in front of the command. They reach it under other names, because every user can read the
+ * arguments of the task's shell.
  */
 export function splitForShell(environment: Readonly<Record<string, string>>): {
   readonly shell: Record<string, string>;
   readonly prefix: readonly string[];
 } {
   const shell: Record<string, string> = {};
-  const odd: string[] = [];
+  const carriers: string[] = [];
   for (const [name, value] of Object.entries(environment)) {
     if (/^[A-Za-z_][A-Za-z0-9_]*$/.test(name)) shell[name] = value;
-    else odd.push(`${name}=${value}`);
+    else {
+      const carrier = `waggle_entry_${carriers.length}`;
+      carriers.push(carrier);
+      shell[carrier] = `${name}=${value}`;
+    }
   }
-  return { shell, prefix: odd.length === 0 ? [] : ["/usr/bin/env", ...odd] };
+  if (carriers.length === 0) return { shell, prefix: [] };
+  const entries = carriers.map((carrier) => `"$${carrier}"`).join(" ");
+  const script = `set -- ${entries} "$@"; unset ${carriers.join(" ")}; exec /usr/bin/env "$@"`;
+  return { shell, prefix: ["/bin/sh", "-c", script, "waggle-env"] };
 }

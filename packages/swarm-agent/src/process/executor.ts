@@ -21,7 +21,8 @@ import { ExecutorError, unsupported } from "../errors.ts";
 import { silentLogger } from "../events.ts";
 import { signalNumber } from "../execution/signals.ts";
 import type { Controller, Executor, TaskContext } from "../executor.ts";
-import { ignoreMissing, isAccessible, readKernelFile } from "../system/files.ts";
+import { hasCapability } from "../system/capabilities.ts";
+import { ignoreMissing, isAccessible } from "../system/files.ts";
 import { isRoot } from "../system/processes.ts";
 import { holdBundles } from "./bundle.ts";
 import { resolveCommand, resolveTaskCommand } from "./command.ts";
@@ -41,11 +42,9 @@ import { createProcessNetwork } from "./network/process-network.ts";
 import { withStoredVariables } from "./network/task-variables.ts";
 import { STOP_GRACE_PERIOD_MS_DEFAULT, validateProcessOptions } from "./options.ts";
 import type { ProcessExecutorOptions } from "./options.ts";
+import { type OwnUser, ownUserOf } from "./own-users.ts";
 import { createTaskFiles, type TaskFiles } from "./task-files.ts";
 import { type ProcessUser, resolveUser } from "./user.ts";
-
-/** Number of the capability that allows mounts. */
-const CAP_SYS_ADMIN = 21n;
 
 /**
  * Finds what this node can do for processes, without starting a program. `path` has the format of
@@ -60,8 +59,12 @@ async function findFeatures(path: string): Promise<readonly ProcessFeature[]> {
     );
   const features: ProcessFeature[] = ["process-files", "process-oom-score"];
   if (await has("prlimit")) features.push("process-ulimits");
-  if (isRoot() && (await has("setpriv"))) features.push("process-privileges");
-  if (isRoot() && (await mayMount()) && (await has("unshare", "nsenter", "mount"))) {
+  if (isRoot() && (await has("setpriv"))) features.push("process-privileges", "process-users");
+  if (
+    isRoot() &&
+    (await hasCapability("sys_admin")) &&
+    (await has("unshare", "nsenter", "mount"))
+  ) {
     features.push("process-mounts");
     // The file is read-only in most containers.
     if (await isAccessible(HOSTNAME_FILE, constants.W_OK)) features.push("process-hostname");
@@ -69,19 +72,12 @@ async function findFeatures(path: string): Promise<readonly ProcessFeature[]> {
   return features;
 }
 
-/** Whether this process may mount file systems. Root in a container usually may not. */
-async function mayMount(): Promise<boolean> {
-  const status = await readKernelFile("/proc/self/status");
-  const capabilities = /^CapEff:\s*([\da-f]+)$/m.exec(status)?.[1] ?? "0";
-  return ((BigInt(`0x${capabilities}`) >> CAP_SYS_ADMIN) & 1n) === 1n;
-}
-
 /**
  * Refuses settings that plain processes do not support, instead of ignoring them.
  * @throws ExecutorError `spec-unsupported`.
  */
 function checkSpec(task: Task, features: readonly ProcessFeature[]): void {
-  const { command, args, stopSignal, user, bundle } = task.spec.container;
+  const { command, args, stopSignal, user, ownUser, bundle } = task.spec.container;
   if (command.length + args.length === 0) {
     throw unsupported(`image "${task.spec.container.image}" needs a command: add one`);
   }
@@ -96,10 +92,10 @@ function checkSpec(task: Task, features: readonly ProcessFeature[]): void {
   if (missing !== undefined) {
     throw unsupported(`this node lacks the feature "${missing}": the task needs another node`);
   }
-  const leavesRoot = bundle !== undefined && user === "" && isRoot();
+  const leavesRoot = (ownUser ?? bundle) !== undefined && user === "" && isRoot();
   if (leavesRoot && !features.includes("process-privileges")) {
     throw unsupported(
-      'this node needs Linux and util-linux to run a bundle as another user than root: install them, or set the user "root"',
+      'this node needs Linux and util-linux to run a process as another user than root: install them, or set the user "root"',
     );
   }
   signalNumber(stopSignal);
@@ -209,17 +205,20 @@ function openController(
   const defaultGraceMs = options.stopGracePeriodMs ?? STOP_GRACE_PERIOD_MS_DEFAULT;
   const { stopSignal, stopGracePeriodMs } = assigned.spec.container;
   const mayMount = offered.includes("process-mounts");
-  const bundles = holdBundles(store, assigned, { files: taskFiles, mayMount });
+  const directory = resolve(options.directory, "users.d");
+  const ownUser = ownUserOf(assigned.spec.container, { directory, files: taskFiles, mayMount });
+  const bundles = holdBundles(store, assigned, { files: taskFiles, mayMount, ownUser });
   const { task, folder } = bundles;
   const node = nodeOf(options);
   const ownName = offered.includes("process-hostname") ? taskHostname(task, node) : "";
-  const reader = readerOf(task, options);
-  const own = { files: taskFiles, contents: context?.files, hostname: ownName };
+  const reader = readerOf(task, ownUser, options);
+  const own = { files: taskFiles, contents: context?.files, hostname: ownName, ownUser };
   const mounts = createProcessMounts({ ...own, task, node, path, mayMount, reader });
   return openProcessController({
     task,
     mounts,
     bundles,
+    ownUser,
     files: taskFiles,
     network: createProcessNetwork({
       task,
@@ -233,12 +232,12 @@ function openController(
     logger: options.logger ?? silentLogger,
     onHeld: options.onHeld,
     plan: async (planned) => ({
-      ...(await planLaunch(planned, { taskFiles, mounts, ownName, folder }, options)),
+      ...(await planLaunch(planned, { taskFiles, mounts, ownName, folder, ownUser }, options)),
       ...attached.get(task.id),
     }),
     check: async (checked) => {
       checkSpec(assigned, offered);
-      await resolveTaskUser(checked, options);
+      await resolveTaskUser(checked, ownUser, options);
     },
     stopSignal: signalNumber(stopSignal),
     stopGracePeriodMs: stopGracePeriodMs >= 0 ? stopGracePeriodMs : defaultGraceMs,
@@ -260,20 +259,21 @@ interface LaunchDependencies {
   readonly ownName: string;
   /** The task's bundle, as it sees it. */
   readonly folder: string | undefined;
+  readonly ownUser: OwnUser | undefined;
 }
 
 async function planLaunch(
   planned: Task,
-  { taskFiles, mounts, ownName, folder }: LaunchDependencies,
+  { taskFiles, mounts, ownName, folder, ownUser }: LaunchDependencies,
   options: ProcessExecutorOptions,
 ): Promise<LaunchSpec> {
   const task = await withStoredVariables(taskFiles.variables, planned);
   const node = nodeOf(options);
   const { command, args, dir } = task.spec.container;
   const base = folder ?? resolve(options.defaultWorkingDirectory ?? process.cwd());
-  const cwd = dir === "" ? base : resolve(base, dir);
+  const cwd = dir === "" ? (folder ?? ownUser?.home ?? base) : resolve(base, dir);
   const nodeEnvironment = options.nodeEnvironment ?? process.env;
-  const { become, uid, environment: ofUser } = await resolveTaskUser(task, options);
+  const { become, uid, environment: ofUser } = await resolveTaskUser(task, ownUser, options);
   const environment = {
     ...(await mounts.environment()),
     ...environmentOf(task, node, { ...nodeEnvironment, ...ofUser }),
@@ -282,7 +282,10 @@ async function planLaunch(
   const argv = [...command, ...args].map((text) => expandPlaceholders(text, task, node));
   const { targets } = mounts;
   const path = environment["PATH"] ?? "";
-  const program = await resolveTaskCommand(argv[0] ?? "", { cwd, path, targets });
+  const [name = ""] = argv;
+  const found = await resolveTaskCommand(name, { cwd, path, targets });
+  // The user may not be able to enter the folder in which root has found it, so it searches again.
+  const program = ownUser === undefined || name.includes("/") ? found : name;
   const enterMounts = await mounts.enter(cwd);
   const setHostname = await applyHostname(ownName, pathOf(options));
   const setScore = applyOomScore(task.spec.container, options.oomScoreBase);
@@ -299,13 +302,23 @@ async function planLaunch(
   };
 }
 
-function resolveTaskUser(task: Task, options: ProcessExecutorOptions): Promise<ProcessUser> {
-  return resolveUser(task.spec.container, pathOf(options));
+/** A command of `exec` may name another user than its task has. */
+async function resolveTaskUser(
+  { spec: { container } }: Task,
+  ownUser: OwnUser | undefined,
+  options: ProcessExecutorOptions,
+): Promise<ProcessUser> {
+  const own = container.user === "" ? await ownUser?.account() : undefined;
+  return resolveUser(container, pathOf(options), own);
 }
 
-function readerOf(task: Task, options: ProcessExecutorOptions): ProcessMountsOptions["reader"] {
-  if (task.spec.container.user === "" || !isRoot()) return undefined;
-  return async () => (await resolveTaskUser(task, options)).uid ?? 0;
+function readerOf(
+  task: Task,
+  ownUser: OwnUser | undefined,
+  options: ProcessExecutorOptions,
+): ProcessMountsOptions["reader"] {
+  if ((task.spec.container.user === "" && ownUser === undefined) || !isRoot()) return undefined;
+  return async () => (await resolveTaskUser(task, ownUser, options)).uid ?? 0;
 }
 
 function pathOf({ nodeEnvironment = process.env }: ProcessExecutorOptions): string {

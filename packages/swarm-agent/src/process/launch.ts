@@ -63,6 +63,10 @@ export async function launch(
   await using stdout = await open(spec.keepsOutput ? files.stdout : devNull, "a");
   await using stderr = await open(spec.keepsOutput ? files.stderr : devNull, "a");
   try {
+    // Otherwise the user cannot open /dev/stdout.
+    if (uid !== undefined && spec.keepsOutput) {
+      await Promise.all([stdout.chown(uid, -1), stderr.chown(uid, -1)]);
+    }
     await launchSlicer.pause();
     const child = spawn("/bin/sh", args, {
       cwd,

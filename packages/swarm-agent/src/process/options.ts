@@ -10,7 +10,10 @@ import type { TaskNetworks, TaskRelay } from "../task-networks.ts";
 export interface ProcessExecutorOptions {
   /** Folder for the tasks' output, logs and exit codes. Created if it does not exist. */
   readonly directory: string;
-  /** Working directory of tasks whose spec has none. Default: that of the agent's process. */
+  /**
+   * Working directory of tasks whose spec has none, unless they have a user of their own, and so a
+   * home. Default: that of the agent's process.
+   */
   readonly defaultWorkingDirectory?: string;
   /** The value of `{{.Node.Hostname}}`. Default: the machine's hostname. */
   readonly nodeHostname?: string;

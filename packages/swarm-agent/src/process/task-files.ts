@@ -18,6 +18,7 @@ const NEVER_LAUNCHED_EXIT_CODE = 125;
  *     reason           why the task ended, if that is known
  *     resolv.conf      the task's own file, if it has networks or DNS settings
  *     hosts            the same for /etc/hosts
+ *     passwd, group    the same for the accounts, if its service has a user of its own
  *     mounts/          empty mount points for building the task's mount namespace
  *     files/           secrets and configs, only on macOS
  *     variables        ports and addresses of a task with networks
@@ -33,6 +34,8 @@ export interface TaskFiles {
   readonly logs: string;
   readonly resolver: string;
   readonly hosts: string;
+  readonly passwd: string;
+  readonly group: string;
   readonly variables: string;
   readonly execs: string;
   /** The process table, for checking whether the recorded processes are alive. */
@@ -96,6 +99,8 @@ export function createTaskFiles(directory: string, table: ProcessTable): TaskFil
     logs: at("log"),
     resolver: at("resolv.conf"),
     hosts: at("hosts"),
+    passwd: at("passwd"),
+    group: at("group"),
     variables: at("variables"),
     execs: at("exec"),
     table,

@@ -1,6 +1,7 @@
 import type { ContainerSpec } from "@waggle/swarm-state";
 import { ExecutorError, unsupported } from "../errors.ts";
 import { PROGRAM_TIMEOUT_MS } from "../limits.ts";
+import { hasCapability } from "../system/capabilities.ts";
 import { ProgramTimeoutError, runProgram } from "../system/run-program.ts";
 import { resolveCommand } from "./command.ts";
 
@@ -10,9 +11,22 @@ export interface ProcessUser {
   readonly become: readonly string[];
   /** Absent for the node's own user. */
   readonly uid?: number;
-  /** Replaces variables that the task would inherit from the node. */
-  readonly environment: Readonly<Record<string, string>>;
+  /** Replaces variables that the task would inherit from the node. `undefined` removes one. */
+  readonly environment: Readonly<Record<string, string | undefined>>;
 }
+
+/** The account of a service's own user. The machine does not know it. */
+export interface OwnAccount {
+  /** Of the user, and of its group. */
+  readonly id: number;
+  readonly name: string;
+  readonly home: string;
+}
+
+export const OWN_SHELL = "/bin/sh";
+
+/** A command prefix after which new files are private, since all tasks share folders like /tmp. */
+const PRIVATE_UMASK = ["/bin/sh", "-c", 'umask 077; exec "$@"', "waggle-umask"];
 
 /** The fields of a spec that determine a task's user and privileges. */
 export type PrivilegeSpec = Pick<
@@ -24,19 +38,39 @@ export type PrivilegeSpec = Pick<
  * Resolves the user of a task: `NAME`, `UID`, `NAME:GROUP` or `UID:GID`, with the names of this
  * node. Only a node that runs as root can use other users than its own, add groups, or drop
  * capabilities.
+ * @param own - the user to take instead.
  * @throws ExecutorError `spec-unsupported`, `temporary`.
  */
-export async function resolveUser(rights: PrivilegeSpec, path: string): Promise<ProcessUser> {
-  const other = await findOtherUser(rights.user);
+export async function resolveUser(
+  rights: PrivilegeSpec,
+  path: string,
+  own?: OwnAccount,
+): Promise<ProcessUser> {
+  const other =
+    own === undefined
+      ? await findOtherUser(rights.user)
+      : { uid: String(own.id), gid: String(own.id), account: undefined };
+  const bounding = boundingOptions(rights);
+  const inherited = bounding.length === 0 ? [] : ["--inh-caps=-all"];
   const options = [
     ...(other === undefined ? [] : [`--reuid=${other.uid}`, `--regid=${other.gid}`]),
     ...(await groupOptions(other, rights.groups ?? [])),
-    ...capabilityOptions(rights),
+    ...bounding,
+    ...(own === undefined ? inherited : await ambientOptions(rights)),
     ...(rights.privileges?.noNewPrivileges === true ? ["--no-new-privs"] : []),
   ];
   const become =
     options.length === 0 ? [] : [await resolveCommand("setpriv", "/", path), ...options, "--"];
   if (other === undefined) return { become, environment: {} };
+  if (own !== undefined) {
+    const { id, name, home } = own;
+    return {
+      become: [...PRIVATE_UMASK, ...become],
+      uid: id,
+      // The node's temporary folder may be private.
+      environment: { HOME: home, USER: name, LOGNAME: name, SHELL: OWN_SHELL, TMPDIR: undefined },
+    };
+  }
   const { account } = other;
   return {
     become,
@@ -101,21 +135,45 @@ async function usualGroups(other: OtherUser | undefined): Promise<readonly strin
  * The options that drop capabilities. A process inherits the node's, so adding one only exempts it
  * from being dropped.
  */
-function capabilityOptions({
+function boundingOptions({
   capabilityAdd = [],
   capabilityDrop = [],
 }: PrivilegeSpec): readonly string[] {
-  const nameOf = (capability: string): string => {
-    if (!/^\w+$/.test(capability)) throw unsupported(`invalid capability: "${capability}"`);
-    return capability.toLowerCase().replace(/^cap_/, "");
-  };
   const added = capabilityAdd.map(nameOf);
   const dropped = capabilityDrop.map(nameOf).filter((name) => !added.includes(name));
   if (dropped.length === 0) return [];
   const changes = dropped.includes("all")
     ? ["-all", ...added.map((name) => `+${name}`)]
     : dropped.map((name) => `-${name}`);
-  return [`--bounding-set=${changes.join(",")}`, "--inh-caps=-all"];
+  return [`--bounding-set=${changes.join(",")}`];
+}
+
+/**
+ * The options that give capabilities to a service's own user: those that the spec adds, and the one
+ * for ports below 1024, which a container has too.
+ */
+async function ambientOptions({
+  capabilityAdd = [],
+  capabilityDrop = [],
+}: PrivilegeSpec): Promise<readonly string[]> {
+  const lowPorts = "net_bind_service";
+  const isDropped = capabilityDrop.map(nameOf).some((name) => name === lowPorts || name === "all");
+  const names = capabilityAdd.map(nameOf);
+  if (!isDropped && (await hasCapability(lowPorts))) names.push(lowPorts);
+  const changes = ["-all", ...names.map((name) => `+${name}`)].join(",");
+  return [`--inh-caps=${changes}`, `--ambient-caps=${changes}`];
+}
+
+/** The name of a capability for `setpriv`. */
+function nameOf(capability: string): string {
+  if (!/^\w+$/.test(capability)) throw unsupported(`invalid capability: "${capability}"`);
+  return capability.toLowerCase().replace(/^cap_/, "");
+}
+
+/** Whether the machine has a user or a group with this id. @throws ExecutorError `temporary`. */
+export async function isIdInUse(id: number): Promise<boolean> {
+  const entries = await Promise.all([lookUp("passwd", String(id)), lookUp("group", String(id))]);
+  return entries.some((fields) => fields.length > 0);
 }
 
 interface Account {

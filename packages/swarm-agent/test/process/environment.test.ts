@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { environmentOf, splitForShell } from "../../src/process/environment.ts";
 import { testTask } from "../support/tasks.ts";
@@ -24,11 +25,14 @@ test.each(["=x", "", "A=\0"])("an invalid entry is refused: %j", (entry) => {
   expect(() => environment([entry])).toThrow("invalid environment variable");
 });
 
-test("names that a shell cannot hold go through env", () => {
-  expect(splitForShell({ A: "1", "a.b": "2", "3": "4" })).toEqual({
-    shell: { A: "1" },
-    prefix: ["/usr/bin/env", "3=4", "a.b=2"],
-  });
+test("names that a shell cannot hold reach the command, but not its arguments", () => {
+  const { shell, prefix } = splitForShell({ A: "1", "a.b": "top secret", "3": "4" });
+  expect(prefix.join(" ")).not.toContain("secret");
+  const output = execFileSync(prefix[0]!, [...prefix.slice(1), "/usr/bin/env"], { env: shell });
+  expect(String(output).split("\n")).toEqual(
+    expect.arrayContaining(["A=1", "a.b=top secret", "3=4"]),
+  );
+  expect(String(output)).not.toContain("waggle");
   expect(splitForShell({ A: "1" }).prefix).toEqual([]);
 });
 

@@ -9,6 +9,7 @@ import {
 import { isMajority, missingCopies } from "../rules/artifact-copies.ts";
 import { DEMOTION_WAIT_MS } from "../rules/limits.ts";
 import { pluralize, durationText } from "../rules/format.ts";
+import { switchesUsers } from "../rules/own-users.ts";
 import { info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 
@@ -71,7 +72,7 @@ export function explainNodeKeyAccess(
   const isRoot = /^(?:root|0)(?::|$)/.test(user);
   const exposed = [...nodeIds].filter((id) => {
     const engine = view.get("node", id)?.description?.engine;
-    return engine !== undefined && (isRoot || !engine.features?.includes("process-privileges"));
+    return engine !== undefined && (isRoot || !switchesUsers(engine));
   });
   if (exposed.length === 0) return [];
   const text = `On ${pluralize(exposed.length, "node")} it runs as the node's own user, so it can read the node's keys.`;

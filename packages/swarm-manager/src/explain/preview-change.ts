@@ -17,6 +17,7 @@ import { requireObject } from "../require.ts";
 import { isBetweenRuns } from "../rules/schedules/runs.ts";
 import { validateTimes } from "../rules/schedules/occurrences.ts";
 import { pluralize, durationText, namedNode, namedTask, serviceOf } from "../rules/format.ts";
+import { withOwnUser } from "../rules/own-users.ts";
 import { explainClustersOnNode } from "./clusters.ts";
 import type { ExplainContext } from "./context.ts";
 import { explainNodesWithoutTask } from "./explain-service.ts";
@@ -148,7 +149,7 @@ function write(
   }
   if (change.type === "create") {
     const id = newId();
-    writeNewService(tx, { id, spec: validSpec(change.spec), newId });
+    writeNewService(tx, { id, spec: withOwnUser(tx, validSpec(change.spec), undefined), newId });
     return id;
   }
   const { id, version, spec } = requireObject(tx, "service", change.serviceId);

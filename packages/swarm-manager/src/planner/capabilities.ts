@@ -9,6 +9,7 @@ import {
   type ProcessFeature,
   processFeaturesOf,
 } from "@waggle/swarm-state/internal";
+import { ignoresOwnUsers } from "../rules/own-users.ts";
 import { type Capability, networkNeeds } from "./network-needs.ts";
 import { networksOf } from "./task-networks.ts";
 import { overlayOrRelay } from "./task-relay.ts";
@@ -61,6 +62,7 @@ export function capabilitiesFor(
   }
   if (spec.container.templates !== undefined) needs.push(feature(TEMPLATES_FEATURE));
   if (bundlesOf(spec.container).length > 0) needs.push(feature(BUNDLES_FEATURE));
+  if (spec.container.ownUser !== undefined) needs.push(OWN_USERS);
   if (isProcess) {
     return [...needs, ...processLimits(spec), ...processFeaturesOf(spec.container).map(feature)];
   }
@@ -75,6 +77,11 @@ export function capabilitiesFor(
   }
   return needs;
 }
+
+const OWN_USERS: Capability = {
+  isOffered: (engine) => !ignoresOwnUsers(engine),
+  name: "way to give a process a user of its own: update the node",
+};
 
 const PROCESS_FEATURES: Readonly<Partial<Record<ProcessFeature, string>>> = {
   "process-files": "secrets and configs for processes",

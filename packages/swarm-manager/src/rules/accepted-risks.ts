@@ -22,6 +22,7 @@ const RISK_CODES = [
   "single-replica",
   "shared-node",
   "one-route-node",
+  "shared-user",
 ] as const;
 
 /** What a risk is about. docs/reference/STATUS.md describes the codes. */

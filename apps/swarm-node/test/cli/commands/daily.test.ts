@@ -52,7 +52,7 @@ describe("in a project's folder", { timeout: TIMEOUT_MS }, () => {
   });
 
   test("cp copies files and folders in both directions", async () => {
-    // The process of a root node runs as `nobody`, who cannot enter the node's folder.
+    // The process of a root node has its own user, who cannot enter the node's folder.
     const shared = await mkdtemp(join(tmpdir(), "waggle-cp-"));
     onTestFinished(() => rm(shared, { recursive: true }));
     await chmod(shared, 0o777);

@@ -10,6 +10,7 @@ import {
   startSwarm,
   swarmNodeProgram,
   type TestSwarm,
+  NODE_USER,
 } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
@@ -31,7 +32,7 @@ beforeAll(async () => {
   await withInput("hunter2").run("secret", "create", "key", "-");
   const serviceId = await docker.run(
     ...["service", "create", "--detach", "--name", "web", "--constraint", "node.role==worker"],
-    ...["--secret", "key", "--env", "A=task", "process", "sleep", "1000"],
+    ...["--user", NODE_USER, "--secret", "key", "--env", "A=task", "process", "sleep", "1000"],
   );
   taskId = (await swarm.running(serviceId.trim(), 1))[0]!.ID;
 });

@@ -105,7 +105,7 @@ describe("processes in networks", { tags }, () => {
     const devices = hosts.map((host) => host.run(["ip", "-br", "link", "show", "type", "veth"]));
     const namespaces = lines(await hosts[0]!.run(["ip", "netns", "list"]));
     return [
-      ...(await Promise.all(folders)).flat(),
+      ...(await Promise.all(folders)).flat().filter((name) => name !== "users.d"),
       ...(await Promise.all(devices)).flatMap(lines).filter((line) => line.startsWith("wp")),
       ...namespaces.filter((line) => taskIds.some((id) => line.includes(id))),
     ];

@@ -57,6 +57,8 @@ test(
     await create(
       owner,
       "--name web -p 8080:80 --replicas 3 --stop-grace-period 10m --health-interval 500ms --health-retries 1",
+      // The check reads a private folder.
+      "--user=root",
       `--health-cmd=test ! -e ${owner.directory}/sick-$WAGGLE_TASK_SLOT`,
     );
     const untilServing = async (...slots: string[]): Promise<void> => {

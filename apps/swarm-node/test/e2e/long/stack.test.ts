@@ -10,6 +10,7 @@ import {
   startSwarm,
   type TestSwarm,
   waitUntil,
+  NODE_USER,
 } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
@@ -192,7 +193,13 @@ networks:
     // The tasks ignore their stop signal, and end when a file exists.
     const [file, end] = [join(swarm.directory, "slow.yaml"), join(swarm.directory, "end")];
     const command = ["sh", "-c", `trap '' TERM; until [ -e ${end} ]; do sleep 0.1; done`];
-    const worker = { image: "process", command, stop_grace_period: "1m", deploy: { replicas: 2 } };
+    const worker = {
+      image: "process",
+      user: NODE_USER,
+      command,
+      stop_grace_period: "1m",
+      deploy: { replicas: 2 },
+    };
     await writeFile(file, JSON.stringify({ services: { worker } }));
     await docker.run("stack", "deploy", "--detach", "-c", file, "slow");
     await swarm.running(await serviceId("slow_worker"), 2);

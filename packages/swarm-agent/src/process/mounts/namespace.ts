@@ -1,4 +1,4 @@
-import { type FileHandle, mkdir, open, readFile, realpath, stat } from "node:fs/promises";
+import { type FileHandle, lchown, mkdir, open, readFile, realpath, stat } from "node:fs/promises";
 import { isIP } from "node:net";
 import { join, resolve } from "node:path";
 import type { ContainerSpec, Mount } from "@waggle/swarm-state";
@@ -9,6 +9,7 @@ import type { StepOptions } from "../../executor.ts";
 import { readContent, referencedFiles, SECRETS_FOLDER } from "../../files/referenced-files.ts";
 import { type Owner, writeOwned } from "../../files/write-owned.ts";
 import { openShell } from "../shell.ts";
+import { OWN_SHELL } from "../user.ts";
 import { type BindMount, MountTree } from "./mount-tree.ts";
 import type { ProcessMountsOptions } from "./options.ts";
 
@@ -69,6 +70,7 @@ export async function createMountNamespace(
     shell = await openShell({ enter: NEW_NAMESPACE, path, signal: step.signal });
     const tree = await MountTree.create(shell, join(await realpath(files.directory), "mounts"));
     const mounts = [
+      ...(await accountMounts(tree, options)),
       ...(await folderMounts(tree, options)),
       ...(await nameFileMounts(tree, options)),
       ...(await fileMounts(tree, options, step)),
@@ -88,9 +90,28 @@ export async function createMountNamespace(
   }
 }
 
+/**
+ * The home of the service's own user, and its entries in `/etc/passwd` and `/etc/group`. Many
+ * programs fail for a user without a name.
+ */
+async function accountMounts(
+  tree: MountTree,
+  { ownUser, files }: ProcessMountsOptions,
+): Promise<BindMount[]> {
+  if (ownUser?.homeSource === undefined) return [];
+  const { id, name, home } = await ownUser.account();
+  const withEntry = async (target: string, copy: string, entry: string): Promise<BindMount> =>
+    systemFileMount(tree, target, copy, `${entry}\n${await readSystemFile(target)}`);
+  return [
+    { source: ownUser.homeSource, target: home, isFolder: true, options: ["bind", "nosuid"] },
+    await withEntry("/etc/passwd", files.passwd, `${name}:x:${id}:${id}::${home}:${OWN_SHELL}`),
+    await withEntry("/etc/group", files.group, `${name}:x:${id}:`),
+  ];
+}
+
 async function folderMounts(
   tree: MountTree,
-  { task, node }: ProcessMountsOptions,
+  { task, node, ownUser }: ProcessMountsOptions,
 ): Promise<BindMount[]> {
   const { mounts = [], secrets = [] } = task.spec.container;
   const result: BindMount[] = [];
@@ -105,26 +126,41 @@ async function folderMounts(
     const source = expand(mount.source);
     const target = resolve("/", expand(mount.target));
     const expanded = { ...mount, source, target };
-    result.push(await (mount.type === "tmpfs" ? tmpfsMount(tree, expanded) : bindMount(expanded)));
+    const owner = (await ownUser?.account())?.id;
+    result.push(
+      await (mount.type === "tmpfs"
+        ? tmpfsMount(tree, expanded, owner)
+        : bindMount(expanded, owner)),
+    );
   }
   return result;
 }
 
 /** Creates a tmpfs mount with Docker's defaults. */
-async function tmpfsMount(tree: MountTree, { target, readOnly, tmpfs }: Mount): Promise<BindMount> {
+async function tmpfsMount(
+  tree: MountTree,
+  { target, readOnly, tmpfs }: Mount,
+  owner: number | undefined,
+): Promise<BindMount> {
   const { sizeBytes, mode = 0o1777 } = tmpfs ?? {};
   const size = sizeBytes === undefined ? [] : [`size=${sizeBytes}`];
   const flags = ["noexec", "nosuid", "nodev"];
-  const source = await tree.newTmpfs([...flags, `mode=${mode.toString(8)}`, ...size]);
+  const ids = owner === undefined ? [] : [`uid=${owner}`, `gid=${owner}`];
+  const source = await tree.newTmpfs([...flags, `mode=${mode.toString(8)}`, ...size, ...ids]);
   const options = ["bind", ...flags, readOnly ? "ro" : "rw"];
   return { source, target, isFolder: true, isOwn: true, options };
 }
 
-async function bindMount({ source, target, readOnly, bind = {} }: Mount): Promise<BindMount> {
+/** `owner` gets the source if it has to be created. */
+async function bindMount(
+  { source, target, readOnly, bind = {} }: Mount,
+  owner: number | undefined,
+): Promise<BindMount> {
   const { nonRecursive = false, createMountpoint = false, propagation = "rprivate" } = bind;
   let found = await stat(source).catch(() => undefined);
   if (found === undefined && createMountpoint) {
     await mkdir(source, { recursive: true });
+    if (owner !== undefined && !readOnly) await lchown(source, owner, owner);
     found = await stat(source);
   }
   if (found === undefined) throw startFailed(`bind source path does not exist: ${source}`);
@@ -141,15 +177,12 @@ async function nameFileMounts(
   // Many programs look up their own host name.
   const own = task.addresses?.[0]?.address ?? "127.0.1.1";
   const hosts = hostname.trim() === "" ? given : [...given, `${own} ${hostname}`];
-  const read = (path: string): Promise<string | undefined> =>
-    readFile(path, "utf8").catch(() => undefined);
   const mounts: BindMount[] = [];
   const add = async (target: string, copy: string, text: string): Promise<void> => {
-    await writeOwned(copy, Buffer.from(text), PUBLIC_FILE);
-    mounts.push(await fileMount(tree, target, Buffer.from(text), PUBLIC_FILE));
+    mounts.push(await systemFileMount(tree, target, copy, text));
   };
   if (hosts.length > 0) {
-    await add("/etc/hosts", files.hosts, hostsFile(hosts, (await read("/etc/hosts")) ?? ""));
+    await add("/etc/hosts", files.hosts, hostsFile(hosts, await readSystemFile("/etc/hosts")));
   }
   if (task.addresses !== undefined) {
     await add(RESOLVER_FILE, files.resolver, await readFile(files.resolver, "utf8"));
@@ -159,15 +192,33 @@ async function nameFileMounts(
   return mounts;
 }
 
+function readSystemFile(path: string): Promise<string> {
+  return readFile(path, "utf8").catch(() => "");
+}
+
+/** Covers a file of the node. `copy` serves to mount it again when the node replaces its file. */
+async function systemFileMount(
+  tree: MountTree,
+  target: string,
+  copy: string,
+  text: string,
+): Promise<BindMount> {
+  await writeOwned(copy, Buffer.from(text), PUBLIC_FILE);
+  return fileMount(tree, target, Buffer.from(text), PUBLIC_FILE);
+}
+
 async function fileMounts(
   tree: MountTree,
-  { task, node, contents }: ProcessMountsOptions,
+  { task, node, contents, ownUser }: ProcessMountsOptions,
   step: StepOptions,
 ): Promise<BindMount[]> {
   const mounts: BindMount[] = [];
+  const uid = (await ownUser?.account())?.id;
   for (const file of referencedFiles(task.spec.container)) {
     const content = await readContent({ ...file, task, node }, { ...step, contents });
-    mounts.push(await fileMount(tree, file.target, content, file.owner));
+    // Only this task sees the file, and no spec can know the id of its user.
+    const owner = { ...file.owner, uid: uid ?? file.owner.uid };
+    mounts.push(await fileMount(tree, file.target, content, owner));
   }
   return mounts;
 }

@@ -1,3 +1,4 @@
+import type { OwnUser } from "../own-users.ts";
 import type { PrivateFolderOptions } from "./private-folder.ts";
 
 /** The options of `createProcessMounts`. */
@@ -6,6 +7,8 @@ export interface ProcessMountsOptions extends PrivateFolderOptions {
   readonly mayMount: boolean;
   /** The task's own host name, for its `/etc/hosts`. Needs `mayMount`. Default: none. */
   readonly hostname?: string;
+  /** The user of the task's service, if the task runs as that. */
+  readonly ownUser?: OwnUser | undefined;
   /** Where to find `nsenter`, `unshare` and `mount`, in the format of `PATH`. */
   readonly path: string;
 }

@@ -62,16 +62,18 @@ export function createProcessMounts(options: ProcessMountsOptions): ProcessMount
   if (needs.includes("process-files") || needs.includes("process-mounts")) {
     return options.mayMount ? inNamespace(options, "needed") : inFolder(options);
   }
+  if (options.ownUser?.homeSource !== undefined) return inNamespace(options, "needed");
   return (options.hostname ?? "") === "" ? NO_MOUNTS : inNamespace(options, "optional");
 }
 
 function inNamespace(options: ProcessMountsOptions, need: "needed" | "optional"): ProcessMounts {
-  const { task, node, files, path } = options;
+  const { task, node, files, path, ownUser } = options;
   const { mounts = [] } = task.spec.container;
   const referenced = referencedFiles(task.spec.container);
   const expand = expanderOf(task, node);
   return {
     targets: [
+      ...(ownUser === undefined ? [] : [ownUser.home]),
       ...referenced.map(({ target }) => target),
       ...mounts.map(({ target }) => resolve("/", expand(target))),
     ],

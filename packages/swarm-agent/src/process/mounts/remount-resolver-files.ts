@@ -4,24 +4,25 @@ import { runProgram } from "../../system/run-program.ts";
 import { findMainPid } from "../process-state.ts";
 import type { TaskFiles } from "../task-files.ts";
 
-/** Timeout for remounting a task's `resolv.conf` or `hosts`. */
+/** Timeout for remounting one of a task's files in `/etc`. */
 const NAME_FILE_MOUNT_MS = 10_000;
 
 /**
- * How often the host's `resolv.conf` and `hosts` are checked for replacement, which drops the
- * tasks' mounts over them.
+ * How often the host's files are checked for replacement, which drops the tasks' mounts over them.
  */
 const NAME_FILES_POLL_MS = 250;
 
 /**
- * Remounts the task's own `resolv.conf` and `hosts`, now and whenever the host replaces its files,
- * which makes the kernel drop the mounts on them in all namespaces. Returns a function that stops
+ * Remounts the task's own files in `/etc`, now and whenever the host replaces its files, which
+ * makes the kernel drop the mounts on them in all namespaces. Returns a function that stops
  * watching.
  */
 export function keepResolverFilesMounted(files: TaskFiles, etc = "/etc"): () => void {
   const pairs = [
     [files.resolver, `${etc}/resolv.conf`],
     [files.hosts, `${etc}/hosts`],
+    [files.passwd, `${etc}/passwd`],
+    [files.group, `${etc}/group`],
   ] as const;
   // Most tasks have no such file.
   const own = pairs.filter(([source]) => existsSync(source));

@@ -5,6 +5,7 @@ import type {
   TargetPort,
   Transaction,
   UpdateStatus,
+  View,
 } from "@waggle/swarm-state";
 import { readRouteLabels, targetPortsOf } from "@waggle/swarm-state/internal";
 import {
@@ -23,6 +24,12 @@ import { readParameters, requestId } from "../../requests.ts";
 import { requireObject, requireSpecSeen } from "../../require.ts";
 import { allocateEndpoint, usesIngress } from "../../rules/endpoints/allocate.ts";
 import { validatePortsFree, validateProtocols } from "../../rules/endpoints/validate.ts";
+import {
+  lacksOwnUser,
+  withOwnUser,
+  withOwnUserSetTo,
+  writablePathsOf,
+} from "../../rules/own-users.ts";
 import { validateReferences } from "../../rules/references.ts";
 import { validateRoutes } from "../../rules/routes/validate.ts";
 import { changedJobFields, newJobFields } from "../../rules/schedules/job-fields.ts";
@@ -80,7 +87,9 @@ export const serviceWrites: WriteMethods<
       const spec = validSpec(request.spec);
       validateTimes(spec, nextTime);
       const id = newId();
-      await store.update((tx) => writeNewService(tx, { id, spec, newId }));
+      await store.update((tx) =>
+        writeNewService(tx, { id, spec: withOwnUser(tx, spec, undefined), newId }),
+      );
       return requireObject(store.view(), "service", id);
     },
   },
@@ -185,7 +194,10 @@ export function writeServiceUpdate(
     throw new ControlError("unimplemented", "service mode change is not allowed");
   }
   const stored = isRollback ? wanted : service.spec;
-  const spec = withValidTemplates(validSpec(wanted), stored);
+  const valid = withValidTemplates(validSpec(wanted), stored);
+  // A rollback and a revision have their users already.
+  const isDecided = isRollback || request.stack !== undefined;
+  const spec = isDecided ? valid : withUserAfterUpdate(tx, valid, service.spec);
   if (version !== undefined) requireSpecSeen(service, version);
   if (spec.name !== service.spec.name) {
     throw new ControlError("unimplemented", "renaming services is not supported");
@@ -213,6 +225,20 @@ export function writeServiceUpdate(
     }),
     ...changedJobFields(tx, service, spec, sameTasks),
   });
+}
+
+/**
+ * A process gets a user of its own only with an update that replaces its tasks anyway. If it may
+ * have written files as its old user, the update must be forced.
+ */
+function withUserAfterUpdate(view: View, spec: ServiceSpec, live: ServiceSpec): ServiceSpec {
+  const { container, forceUpdate } = live.task;
+  const next = withOwnUser(view, spec, live, container.ownUser);
+  if (!lacksOwnUser(container)) return next;
+  const kept = withOwnUserSetTo(spec, undefined);
+  const mayLoseFiles =
+    writablePathsOf(container).length > 0 && spec.task.forceUpdate === forceUpdate;
+  return mayLoseFiles || needsSameTasks(kept, live) ? kept : next;
 }
 
 /**

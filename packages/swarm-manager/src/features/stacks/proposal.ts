@@ -21,6 +21,7 @@ import type { ForkWork } from "../../explain/fork.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { checkParameters, readParameters } from "../../requests.ts";
 import { routeSpecsOf, validateRoutesFit } from "../../rules/endpoints/routes.ts";
+import { withOwnUser } from "../../rules/own-users.ts";
 import { isRestricted, requireStackAccess } from "../../rules/ownership.ts";
 import { runsOf } from "../../rules/revision-runs.ts";
 import { validateTimes } from "../../rules/schedules/occurrences.ts";
@@ -129,10 +130,18 @@ async function fromSpec(context: ForkWork, stack: string, spec: StackSpec): Prom
       service.spec.labels,
       (name) => names.secret.get(name) ?? name,
     );
+    // A step before a service prepares files for it, so both have one user.
+    const owner = service.precedes ?? service.spec.name;
+    const live = view.byName("service", owner)?.spec;
     services.push(
       readParameters(stackServiceSchema, service.spec.name, {
         ...service,
-        spec: withStackLabel({ ...withCredentials(context, service), labels }, stack),
+        spec: withOwnUser(
+          view,
+          withStackLabel({ ...withCredentials(context, service), labels }, stack),
+          live,
+          owner,
+        ),
         secrets: stored("secret"),
         configs: stored("config"),
       }),

@@ -20,6 +20,7 @@ import {
   storedImageDigest,
 } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../internal/deep-equal.ts";
+import { lacksOwnUser, sharedUserOf } from "../../rules/own-users.ts";
 import { fieldChanges, fieldName } from "./field-changes.ts";
 import { composeLabelChanges, isComposeLabel } from "./label-changes.ts";
 import { movedTag } from "./moved-tags.ts";
@@ -50,6 +51,7 @@ export function describeSpecChanges(view: View, old: StackService, next: StackSe
     ...Object.keys(b)
       .filter((key) => a[key] !== b[key])
       .map((key) => `${key} ${a[key]} → ${b[key]}`),
+    ...userDifferences(old, next),
     ...portDifferences(old, next),
     ...routeDifferences(old, next),
     ...Array.from(valueChanges(view, old, next), ([key, change]) => `${key} ${change}`),
@@ -125,6 +127,15 @@ function imageDifferences({ spec: old }: StackService, { spec: next }: StackServ
   return [`image ${(names[0] === names[1] ? digests : names).join(" → ")}`];
 }
 
+/** A change of `user` or of the image has its own line. */
+function userDifferences({ spec: old }: StackService, { spec: next }: StackService): string[] {
+  const [a, b] = [old.task.container, next.task.container];
+  if (lacksOwnUser(a) && b.ownUser !== undefined) {
+    return [`gets an unprivileged user of its own, instead of ${sharedUserOf(a)}`];
+  }
+  return a.ownUser !== undefined && lacksOwnUser(b) ? [`runs as ${sharedUserOf(b)} again`] : [];
+}
+
 function routeDifferences(old: StackService, next: StackService): string[] {
   const byName = ({ spec }: StackService) =>
     new Map(readRouteLabels(spec.labels).routes.map((route) => [routeName(route), route]));
@@ -183,6 +194,7 @@ function specPartsOf(
     image: _image,
     imageCopy: _copy,
     templates: _derived,
+    ownUser: _user,
     env: _values,
     labels: containerLabels,
     healthCheck,

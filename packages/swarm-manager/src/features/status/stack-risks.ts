@@ -1,5 +1,5 @@
 // The risks of each stack. Volumes or services with the same risk share a line.
-import type { Service, View } from "@waggle/swarm-state";
+import type { Node, Service, View } from "@waggle/swarm-state";
 import {
   groupBy,
   pathOfPin,
@@ -13,6 +13,7 @@ import { foreignOwnerOf } from "../../planner/volumes/ownership.ts";
 import { isRiskAccepted, type RiskCode } from "../../rules/accepted-risks.ts";
 import { abbreviateList, namedNode } from "../../rules/format.ts";
 import { offsiteOf, offsiteProblem } from "../../rules/offsite.ts";
+import { canConvertServices, lacksOwnUser, switchesUsers } from "../../rules/own-users.ts";
 import { stackExists } from "../../rules/stack-members.ts";
 import { copyStatusOf } from "../../rules/standby.ts";
 import { isNodeLost } from "../../rules/volume-advice.ts";
@@ -69,6 +70,11 @@ const WORDINGS = {
     advice: "If the program can run twice, set `deploy.replicas: 2`.",
     command: "If the program can run twice, run `swarm-node service scale SERVICE=2`.",
   },
+  "shared-user": {
+    title: "These processes run as root or as nobody, not as users of their own",
+    advice: "Run `swarm-node deploy`.",
+    command: "Run `swarm-node service update --force SERVICE`.",
+  },
 } as const;
 
 /** Obstacles of a failover that the line of another cause reports. */
@@ -82,7 +88,7 @@ export async function findStackRisks(
   { data, outages }: { readonly data: readonly LocalData[]; readonly outages: readonly Outage[] },
 ): Promise<Risk[]> {
   const { view, pause } = context;
-  const instances: Instance[] = [];
+  const instances = userRisks(view, scope);
   for (const each of data) {
     instances.push(
       ...exposureRisks(context, each),
@@ -173,6 +179,23 @@ function sharingRisks(view: View, { name, services }: LocalData): Instance[] {
       advice:
         "Remove the volume's `name`, or share it with `external: true`. Then run `swarm-node deploy`.",
     };
+  });
+}
+
+/** The processes from before each service had a user. Only a node that runs as root has users. */
+function userRisks(view: View, { services }: Scope): Instance[] {
+  const shared = services.filter(({ spec }) => lacksOwnUser(spec.task.container));
+  const isRoot = ({ description }: Node): boolean =>
+    description !== undefined && switchesUsers(description.engine);
+  if (shared.length === 0 || ![...view.list("node")].some(isRoot)) return [];
+  const first = canConvertServices(view)
+    ? ""
+    : " First update all nodes: `swarm-node machine update`.";
+  return shared.map((service) => {
+    const stack = stackNameOf(service.spec);
+    const { title, advice } = wordingOf("shared-user", stack);
+    const { name } = service.spec;
+    return { code: "shared-user", name, stack, services: [service], title, advice: advice + first };
   });
 }
 

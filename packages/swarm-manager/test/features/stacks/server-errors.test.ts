@@ -134,8 +134,8 @@ describe("nothing is held back", () => {
 
   test("while a manager could not store the working routes", async () => {
     const { run, site } = await start();
-    await run.deploy(stack([web("200")]));
     await run.swarm.store.update((tx) => tx.update({ ...clusterOf(tx)!, stateVersion: 20 }));
+    await run.deploy(stack([web("200")]));
     expect(await run.deploy(stack([web("500")]))).toEqual(DEPLOYED);
     expect(site.asked).toBe(0);
   });

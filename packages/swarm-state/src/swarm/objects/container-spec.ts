@@ -111,6 +111,12 @@ export interface ContainerSpec {
   readonly bundle?: string | undefined;
   readonly user: string;
   /**
+   * For a process without `user`: the service whose unprivileged user it runs as, on a node that
+   * runs as root. The control API sets this field. Absent: the node's user, or `nobody` with a
+   * bundle.
+   */
+  readonly ownUser?: string | undefined;
+  /**
    * Empty, or the default `SIGTERM`: the image's signal, or else SIGTERM. The spelling `SIGterm`
    * overrides the image's signal.
    */
@@ -204,6 +210,7 @@ export const containerSpecSchema: Schema<ContainerSpec> = record<ContainerSpec>(
   dir: longText,
   bundle: optional(shortText),
   user: shortText,
+  ownUser: optional(shortText, { since: 22 }),
   stopSignal: shortText,
   stopGracePeriodMs: amount,
   tty: flag,

@@ -10,6 +10,7 @@ import { executorFor } from "./executors.ts";
  * - `process-ulimits`: ulimits.
  * - `process-oom-score`: the adjustment of the OOM score.
  * - `process-privileges`: groups, capabilities and `no-new-privileges`.
+ * - `process-users`: a user for each service. No task needs it on a node that does not run as root.
  * - `process-hostname`: a host name of its own. No task needs it: on other nodes, it gets only the
  *   variable `HOSTNAME`.
  */
@@ -19,6 +20,7 @@ export type ProcessFeature =
   | "process-ulimits"
   | "process-oom-score"
   | "process-privileges"
+  | "process-users"
   | "process-hostname";
 
 /**
@@ -45,6 +47,7 @@ const SUPPORT: Readonly<Record<keyof ContainerSpec, Support>> = {
   // Containers need the same feature, `BUNDLES_FEATURE`, for their mounts.
   bundle: "everywhere",
   user: "everywhere",
+  ownUser: "everywhere",
   stopSignal: "everywhere",
   stopGracePeriodMs: "everywhere",
   init: "everywhere",

@@ -3,6 +3,7 @@ import type { ForkWork } from "../../../explain/fork.ts";
 import type { Hazard } from "../api.ts";
 import { unreachableTaskHazards } from "../data/abandoned-writers.ts";
 import { lostRunHazards } from "../lost-runs.ts";
+import { changedUserHazards } from "./changed-users.ts";
 import { dataElsewhereHazards } from "./data-elsewhere.ts";
 import { emptiedValueHazards } from "./emptied-values.ts";
 import { endingStandbyHazards } from "./ending-standbys.ts";
@@ -23,6 +24,7 @@ const FINDERS: readonly ((tried: TriedDeployment) => Hazard[] | Promise<Hazard[]
   endingStandbyHazards,
   emptiedValueHazards,
   exposureHazards,
+  changedUserHazards,
   ({ views, request }) => lostRunHazards(views.before, request),
   ({ views, request }) => unreachableTaskHazards(views.before, request),
 ];

@@ -135,6 +135,7 @@ export const containerRule: Rule<ContainerSpec> = fields<ContainerSpec>({
   dir: any,
   bundle: any,
   user: any,
+  ownUser: any,
   stopSignal: any,
   stopGracePeriodMs: any,
   tty: any,
