@@ -1,4 +1,5 @@
-import { ipv4Table, tableCommands, type TableOptions } from "./core/table.ts";
+import { bridgeTable } from "./core/table-bridge.ts";
+import { ipv4Table, tableCommands, type TableDefinition, type TableOptions } from "./core/table.ts";
 import { HostNetworkError } from "./errors.ts";
 import type { HostSystem } from "./system.ts";
 import type { OverlayNetwork } from "./types.ts";
@@ -147,15 +148,28 @@ async function missingTunnels(
   return { reason, missing: { kind: "kernel-module", name: "vxlan" } };
 }
 
+/** Whether nftables can filter the frames of bridges. */
+export async function canIsolate(
+  system: HostSystem,
+  options: { readonly table: string; readonly devicePrefix: string },
+): Promise<boolean> {
+  return (await tryTable(system, bridgeTable(options))) === undefined;
+}
+
+/** Returns the error with which nftables would refuse the table. Leaves no changes. */
+async function tryTable(system: HostSystem, table: TableDefinition): Promise<string | undefined> {
+  const commands = tableCommands({ ...table, table: `${table.table}_probe` });
+  const input = `${commands.join("\n")}\n`;
+  const { exitCode, errors } = await system.run("nft", ["-c", "-f", "-"], input);
+  return exitCode === 0 ? undefined : errors.split("\n", 1).join("");
+}
+
 async function missingTableFeature(
   system: HostSystem,
   options: TableOptions,
 ): Promise<UnsupportedReason | undefined> {
-  const probe = { ...options, table: `${options.table}_probe` };
-  const commands = `${tableCommands(ipv4Table(probe)).join("\n")}\n`;
-  const { exitCode, errors } = await system.run("nft", ["-c", "-f", "-"], commands);
-  if (exitCode === 0) return undefined;
-  const [errorText = ""] = errors.split("\n");
+  const errorText = await tryTable(system, ipv4Table(options));
+  if (errorText === undefined) return undefined;
   const reason = `nftables does not support a required feature (${errorText}): use Linux 5.9 and nft 1.0.2 or later.`;
   return { reason };
 }

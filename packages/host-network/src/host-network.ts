@@ -79,6 +79,12 @@ export interface HostNetwork {
    */
   redirectInside?(member: MemberNamespace, target: string): Promise<void>;
   /**
+   * Ties a member's MAC address to its interface, so that no other member on this host can take its
+   * traffic. Call it for each member of an isolated network on this host. Idempotent.
+   * @throws HostNetworkError `unsupported`, `invalid-argument`, `closed`.
+   */
+  pinMember?(member: MemberNamespace): Promise<void>;
+  /**
    * Marks a host as lost. Its members get no new connections, and existing ones are reset.
    * This applies until {@link hostReturned}, also to members that are added later.
    */

@@ -211,5 +211,11 @@ export const CONNTRACK_LISTED_MAX = 10_000;
 /** Time for which a long computation blocks the event loop, in milliseconds. */
 export const SLICE_MS = 10;
 
+/**
+ * Networks of a member whose other members it reaches in an isolated network too. It reaches those
+ * of further networks only there.
+ */
+export const PEER_NETWORKS_MAX = 8;
+
 /** The highest number of a group of sibling services. */
 export const SIBLING_GROUP_MAX = 2_147_483_648;

@@ -41,6 +41,12 @@ export interface OverlayNetwork {
    * names. Default: no.
    */
   readonly routingOnly?: boolean;
+  /**
+   * Whether members reach only the hosts, and members with which they share a network that is not
+   * isolated. Hosts still reach all members. Members need their default `mac`, and other hosts
+   * `isHost`. Default: no.
+   */
+  readonly isolated?: boolean;
 }
 
 /** A member's address in one network. */
@@ -136,6 +142,11 @@ export interface NetworkService {
    * to a virtual IP and stays on one host. Default: no.
    */
   readonly callsFromVirtualIp?: boolean;
+  /**
+   * Whether its members reach the members and virtual IPs of all such services in isolated networks
+   * too. Default: no.
+   */
+  readonly exemptFromIsolation?: boolean;
 }
 
 /** Added or changed items, and ids of removed ones. Removing an unknown id does nothing. */
@@ -165,7 +176,8 @@ export interface NetworkState {
 export interface HostNetworkObstacle {
   /**
    * `host`: no change takes effect, e.g. because `nft` fails. `program`: some traffic fails,
-   * because the program `id` is missing. Otherwise the kind of the item that waits.
+   * or is not isolated, because the program or kernel module `id` is missing. Otherwise the kind of
+   * the item that waits.
    */
   readonly kind: "host" | "program" | "network" | "member" | "service";
   /** Id of the item. */

@@ -14,6 +14,8 @@ export interface HostConfig {
   readonly publicKey?: string | undefined;
   /** Whether the kernel has IPv6. */
   readonly hasIpv6?: boolean;
+  /** Whether the kernel lacks the family `bridge` of nftables. */
+  readonly cannotIsolate?: boolean;
   /** MTU of networks without their own. */
   readonly mtu: number;
 }

@@ -2,6 +2,7 @@ import type { Member, MemberAddress, NetworkService } from "../types.ts";
 import type { OverlayNetwork, PublishedPort } from "../types.ts";
 import type { BalancerSpec } from "./balancer.ts";
 import { bridgeName, type HostConfig } from "./config.ts";
+import { exemptVipResources } from "./derive-isolation.ts";
 import { addressesIn } from "./directory.ts";
 import { isIpv6, mappingOf } from "./ipv6.ts";
 import { element, type Resource } from "./resource.ts";
@@ -36,6 +37,18 @@ export function frontendsOf(service: NetworkService, context: ServiceContext): F
     }),
     ...service.ports.flatMap((port) => publishedPortOf(port, family, context) ?? []),
   ]);
+}
+
+/** The resources of a service besides those of its frontends. */
+export function serviceResources(
+  { addresses, exemptFromIsolation = false }: NetworkService,
+  { config, networks }: ServiceContext,
+): Resource[] {
+  return addresses.flatMap(({ networkId, virtualIp: address }) => {
+    const network = networks.get(networkId);
+    if (!exemptFromIsolation || network === undefined || address === undefined) return [];
+    return exemptVipResources({ network, address }, config);
+  });
 }
 
 function ipv4Vip(vip: string, network: OverlayNetwork, config: HostConfig): Frontend {

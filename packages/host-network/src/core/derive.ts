@@ -1,6 +1,7 @@
 import type { Member, OverlayNetwork } from "../types.ts";
 import { bridgeName, type HostConfig } from "./config.ts";
 import { ipv6MemberResources, ipv6NetworkResources } from "./derive-ipv6.ts";
+import { isolatedNetworkResources } from "./derive-isolation.ts";
 import { pathResources, tunnelResources } from "./derive-tunnels.ts";
 import { macOf } from "./ipv4.ts";
 import { mtuOf } from "./mtu.ts";
@@ -27,6 +28,7 @@ export function networkResources(network: OverlayNetwork, config: HostConfig): R
     internal ? element("internal", bridge) : element("outbound", subnet),
     element("used", USED_SENTINELS.ip),
     ...ipv6NetworkResources(network, config),
+    ...isolatedNetworkResources(network, config),
   ];
 }
 

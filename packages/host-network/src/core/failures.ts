@@ -4,6 +4,17 @@ import type { HostConfig } from "./config.ts";
 /** Commands for one member or virtual IP, and removals. The networks work without them. */
 const MINOR = /^(neigh |fdb |link del |addr del |addr add \S+\/32 )/;
 
+/** Says that this host cannot isolate its networks, if any of them asks for that. */
+export function isolationObstacles(
+  networks: ReadonlyMap<string, OverlayNetwork>,
+  { cannotIsolate = false }: HostConfig,
+): HostNetworkObstacle[] {
+  if (!cannotIsolate || !networks.values().some(({ isolated }) => isolated === true)) return [];
+  const message =
+    "nftables cannot filter bridges, so containers and processes on this host reach each other without a common network. Use a kernel with CONFIG_NF_TABLES_BRIDGE";
+  return [{ kind: "program", id: "nf_tables_bridge", message }];
+}
+
 /** Finds out what does not work after these commands failed: single networks, or the whole host. */
 export function obstaclesOf(
   failures: readonly string[],

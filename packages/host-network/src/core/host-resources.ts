@@ -1,7 +1,8 @@
 import type { Member, NetworkService, OverlayNetwork } from "../types.ts";
 import { Balancer, type TargetOrders, targetOrdersOf } from "./balancer.ts";
 import type { HostConfig } from "./config.ts";
-import { frontendsOf, type ServiceContext } from "./derive-services.ts";
+import { isolatedMemberResources } from "./derive-isolation.ts";
+import { frontendsOf, type ServiceContext, serviceResources } from "./derive-services.ts";
 import { siblingResources } from "./derive-siblings.ts";
 import { isShared, memberResources, networkResources } from "./derive.ts";
 import { isEqual } from "./is-equal.ts";
@@ -149,10 +150,10 @@ export class HostResources {
   *#addService(id: string): Steps<void> {
     const service = this.#services.get(id);
     const frontends = service === undefined ? [] : frontendsOf(service, this.#context);
-    this.resources.replace(
-      `service ${id}`,
-      frontends.flatMap(({ resources }) => resources),
-    );
+    this.resources.replace(`service ${id}`, [
+      ...frontends.flatMap(({ resources }) => resources),
+      ...(service === undefined ? [] : serviceResources(service, this.#context)),
+    ]);
     yield;
     if (frontends.length === 0) return;
     const balancers = new ServiceBalancers(
@@ -177,6 +178,7 @@ export class HostResources {
     const own = memberResources(member, this.#networks, { config, isLost: this.#isLost(member) });
     const service = this.#services.get(member.serviceId ?? "");
     if (service !== undefined) own.push(...siblingResources(member, service, this.#networks));
+    own.push(...isolatedMemberResources(member, service, this.#context));
     return own;
   }
 

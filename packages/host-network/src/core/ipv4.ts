@@ -55,6 +55,12 @@ export function macOf(address: string): string {
   return `02:42:${hex(24)}:${hex(16)}:${hex(8)}:${hex(0)}`;
 }
 
+/** The MAC addresses of a subnet in CIDR notation, as a range of nftables. */
+export function macRangeOf(subnet: string): string {
+  const { base = 0, prefixLength = 32 } = parseSubnet(subnet) ?? {};
+  return [base, base + sizeOf(prefixLength) - 1].map((end) => macOf(formatIpv4(end))).join("-");
+}
+
 function sizeOf(prefixLength: number): number {
   return 2 ** (32 - prefixLength);
 }

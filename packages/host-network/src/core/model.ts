@@ -134,7 +134,7 @@ export class NetworkModel {
       for (const name of names) this.servicesByName[update](nameKey(networkId, name), id);
     }
     affected.services.add(id);
-    if (service.siblingGroup === undefined) return;
+    if (service.siblingGroup === undefined && service.exemptFromIsolation !== true) return;
     for (const memberId of this.membersByService.get(id)) affected.members.add(memberId);
   }
 

@@ -5,6 +5,9 @@ import type { Steps } from "./steps.ts";
 
 /** A device in the output of `ip -d -j link show`. Fields that do not apply are absent. */
 export interface Link {
+  readonly ifindex?: number;
+  /** Index of the other end of a veth pair, in its namespace. */
+  readonly link_index?: number;
   readonly ifname?: string;
   readonly ifalias?: string;
   readonly link_type?: string;

@@ -1,6 +1,6 @@
 import { element, type Resource, type TableSet } from "./resource.ts";
 import type { Steps } from "./steps.ts";
-import { familyOf, USED_SENTINELS, USED_SET } from "./table.ts";
+import { USED_SENTINELS, USED_SET } from "./table.ts";
 
 /** A key or value, or a part of it, in the output of `nft -j`. */
 type Value = string | number | null | readonly Value[] | Fields;
@@ -63,7 +63,7 @@ export function* readTable(listing: string, staticChains: readonly string[]): St
 
 function isAddedByRule(resource: Resource): boolean {
   if (resource.kind !== "element" || !resource.set.startsWith(USED_SET)) return false;
-  return resource.key !== USED_SENTINELS[familyOf(resource.set)];
+  return !Object.values<string>(USED_SENTINELS).includes(resource.key);
 }
 
 function elementOf(set: TableSet, listed: Value): Resource {
@@ -86,11 +86,12 @@ function textOf(value: Value): string {
   if (value === null) return "";
   if (typeof value !== "object") return withoutClassId(String(value));
   if (Array.isArray(value)) return (value as readonly Value[]).map(textOf).join(" . ");
-  const { concat, prefix, goto, jump, elem } = value as Partial<Record<string, Value>>;
+  const { concat, prefix, range, goto, jump, elem } = value as Partial<Record<string, Value>>;
   if (concat !== undefined) return textOf(concat);
   if (prefix !== undefined) {
     return `${textOf(field(prefix, "addr"))}/${textOf(field(prefix, "len"))}`;
   }
+  if (Array.isArray(range)) return (range as readonly Value[]).map(textOf).join("-");
   if (goto !== undefined) return `goto ${textOf(field(goto, "target"))}`;
   if (jump !== undefined) return `jump ${textOf(field(jump, "target"))}`;
   // Another program may have added a comment or a timeout.

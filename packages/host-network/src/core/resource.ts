@@ -1,10 +1,11 @@
+import type { BridgeSet } from "./table-bridge.ts";
 import type { Ipv4Set } from "./table.ts";
 
 /**
  * Sets and maps of the nftables table whose elements depend on the state. The table for IPv6 adds
  * `6` to their names.
  */
-export type TableSet = Ipv4Set | `${Ipv4Set}6`;
+export type TableSet = Ipv4Set | `${Ipv4Set}6` | BridgeSet;
 
 /** An object in the kernel that this package manages. Each has a unique identity. */
 export type Resource =
@@ -41,7 +42,7 @@ export type Resource =
   | { readonly kind: "setting"; readonly path: string; readonly value: string }
   /** An address of this host with prefix length. */
   | { readonly kind: "address"; readonly device: string; readonly address: string }
-  /** The MAC address for an address on another host (ARP entry). */
+  /** The MAC address for an address of a member (ARP entry). */
   | {
       readonly kind: "neighbour";
       readonly device: string;

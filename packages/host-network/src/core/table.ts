@@ -14,7 +14,7 @@ export const UDP_FLOW_MARK = "0x20000000";
  * of a key. Other programs use the marks of packets and connections. The priority of a packet only
  * chooses its queue.
  */
-const NUMBER = "meta priority";
+export const NUMBER = "meta priority";
 
 /** The set to which a rule adds the members that get connections; see `used-members.ts`. */
 export const USED_SET = "used";
@@ -27,6 +27,9 @@ export const USED_SENTINELS = { ip: "0.0.0.0 . tcp", ip6: ":: . tcp" } as const;
 
 /** IPv4 or IPv6, as nftables names them. */
 export type Family = "ip" | "ip6";
+
+/** The family of a table. That of `table-bridge.ts` sees frames. */
+type TableFamily = Family | "bridge";
 
 /** Settings that the table depends on. */
 export interface TableOptions {
@@ -132,6 +135,16 @@ export function frameRules(family: Family, vxlanPort: number): string[] {
   ];
 }
 
+/**
+ * Drops a member's packet for another network if its source is not of a member, and the answer
+ * would go elsewhere. NAT would leave that address, so it could pass for a trusted machine.
+ */
+export function forgedSourceRule(family: Family): string {
+  const six = family === "ip6" ? "6" : "";
+  const isForeign = `${family} saddr != @outbound${six} fib saddr . iif oif missing`;
+  return `iifname @overlays${six} ct state new ${isForeign} fib daddr . iif oif missing drop`;
+}
+
 /** The chains that decide where a connection goes. If a chain has a hook, it is the first line. */
 function translatingChains({ dnsPort }: TableOptions): TableDefinition["chains"] {
   const toPorts = `fib daddr type local ${NOT_TAKEN} meta l4proto . th dport vmap @ports`;
@@ -144,6 +157,7 @@ function translatingChains({ dnsPort }: TableOptions): TableDefinition["chains"]
     // Refuses before this or another program, such as Docker, translates the address. A later reset
     // would not reach a member: with br_netfilter it is not translated back.
     strays: [
+      "iifname @overlays ip daddr 127.0.0.0/8 drop",
       "ip daddr @vip_addresses jump refuse",
       "ip daddr @gateway_addresses iifname . ip daddr != @gateway_bridges jump refuse",
       "iifname @internal fib daddr type local jump refuse",
@@ -153,6 +167,7 @@ function translatingChains({ dnsPort }: TableOptions): TableDefinition["chains"]
     lost_hosts: [
       "type filter hook prerouting priority -150; policy accept;",
       "ct direction original ct reply ip saddr @lost jump refuse",
+      forgedSourceRule("ip"),
     ],
     prerouting: [
       "type nat hook prerouting priority -110; policy accept;",
@@ -227,21 +242,22 @@ function filteringChains({ vxlanPort, dnsPort }: TableOptions): TableDefinition[
 }
 
 /** The part of an nftables table that does not depend on the state. */
-export interface TableDefinition {
-  readonly family: Family;
+export interface TableDefinition<F extends TableFamily = TableFamily> {
+  readonly family: F;
   readonly table: string;
   readonly sets: readonly string[];
   readonly chains: Readonly<Record<string, string[]>>;
 }
 
 /** The table for IPv4 packets. */
-export function ipv4Table(options: TableOptions): TableDefinition {
+export function ipv4Table(options: TableOptions): TableDefinition<"ip"> {
   const chains = { ...translatingChains(options), ...filteringChains(options) };
   return { family: "ip", table: options.table, sets: SETS, chains };
 }
 
 /** The family of the table that has this set or balancer: `peers6` and `tcp6-80` are for IPv6. */
-export function familyOf(name: string): Family {
+export function familyOf(name: string): TableFamily {
+  if (name.startsWith("isolated_")) return "bridge";
   return /^[a-z_]+6(-|$)/.test(name) ? "ip6" : "ip";
 }
 
@@ -252,6 +268,7 @@ export function familyOf(name: string): Family {
 export function tableCommands(definition: TableDefinition): string[] {
   const table = `${definition.family} ${definition.table}`;
   const chains = Object.entries(definition.chains);
+  const used = `${USED_SET}${definition.family === "ip6" ? "6" : ""}`;
   const hookOf = ([first = ""]: string[]): string =>
     first.startsWith("type ") ? `{ ${first} }` : "";
   return [
@@ -260,7 +277,7 @@ export function tableCommands(definition: TableDefinition): string[] {
     ...chains.map(([name, lines]) => `add chain ${table} ${name} ${hookOf(lines)}`.trimEnd()),
     ...chains.map(([name]) => `flush chain ${table} ${name}`),
     // The set lacks the connections that began while its rules were missing.
-    `flush set ${table} ${USED_SET}${definition.family === "ip6" ? "6" : ""}`,
+    ...(definition.family === "bridge" ? [] : [`flush set ${table} ${used}`]),
     ...chains.flatMap(([name, lines]) =>
       lines
         .filter((line) => !line.startsWith("type "))

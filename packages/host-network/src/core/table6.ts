@@ -1,6 +1,13 @@
 import { wireGuardPrefix } from "./encryption.ts";
 import type { TableDefinition, TableOptions } from "./table.ts";
-import { CONNECTION_MARK, frameRules, noteUsedMembers, resetPriority, SETS } from "./table.ts";
+import {
+  CONNECTION_MARK,
+  forgedSourceRule,
+  frameRules,
+  noteUsedMembers,
+  resetPriority,
+  SETS,
+} from "./table.ts";
 
 /** The sets of `table.ts`, for IPv6. Source addresses are kept only for IPv4. */
 const SETS6 = SETS.filter((set) => !/^\w+ (direct|replicas|sibling_\w+) /.test(set)).map((set) =>
@@ -18,7 +25,7 @@ const TO_PORTS = `ip6 daddr != ::1 fib daddr type local ${NOT_TAKEN} meta l4prot
  */
 export function ipv6Table(
   options: TableOptions & { readonly devicePrefix: string },
-): TableDefinition {
+): TableDefinition<"ip6"> {
   const { table, vxlanPort } = options;
   const bridges = `"${options.devicePrefix}-*"`;
   const wireGuard = `"${wireGuardPrefix(options)}*"`;
@@ -35,6 +42,7 @@ export function ipv6Table(
       `iifname ${wireGuard} udp dport ${vxlanPort} accept`,
       `iifname ${wireGuard} drop`,
       "ct direction original ct reply ip6 saddr @lost6 jump refuse",
+      forgedSourceRule("ip6"),
     ],
     prerouting: [
       "type nat hook prerouting priority -110; policy accept;",

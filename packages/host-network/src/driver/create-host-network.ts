@@ -1,5 +1,5 @@
 import type { HostCapabilities } from "../capabilities.ts";
-import { hasIpv6, missingWireGuard, probeCapabilities } from "../capabilities.ts";
+import { canIsolate, hasIpv6, missingWireGuard, probeCapabilities } from "../capabilities.ts";
 import { createSystemClock } from "../clock.ts";
 import { isIpv6 } from "../core/ipv6.ts";
 import { HostNetworkError } from "../errors.ts";
@@ -38,6 +38,7 @@ export async function createHostNetwork(options: HostNetworkOptions): Promise<Ho
     ...checked,
     publicKey: noWireGuard === undefined ? publicKey : undefined,
     hasIpv6: ipv6,
+    cannotIsolate: !(await canIsolate(system, checked)),
     mtu: underlay.mtu - headerBytes,
   };
   const capabilities = { ...basics, ipv6, encryption, mtu: config.mtu };

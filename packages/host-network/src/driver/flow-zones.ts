@@ -1,6 +1,6 @@
 import type { Flow } from "../core/flows.ts";
 import type { Steps } from "../core/steps.ts";
-import type { TableDefinition } from "../core/table.ts";
+import type { Family, TableDefinition } from "../core/table.ts";
 import { MOVED_FLOWS_MAX, MOVED_FLOW_IDLE_MS } from "../limits.ts";
 import type { HostSystem } from "../system.ts";
 import { runInSlices } from "./run-in-slices.ts";
@@ -24,7 +24,7 @@ const ZONES = 256;
  */
 export async function moveFlows(
   system: HostSystem,
-  { family, table }: Pick<TableDefinition, "family" | "table">,
+  { family, table }: Pick<TableDefinition<Family>, "family" | "table">,
   flows: readonly Flow[],
 ): Promise<string | undefined> {
   if (flows.length === 0) return undefined;

@@ -2,7 +2,7 @@ import { type HostCapabilities, mustBeSupported } from "../capabilities.ts";
 import { Admission } from "../core/admission.ts";
 import { checkAddress, invalid } from "../core/check-values.ts";
 import { bridgeName } from "../core/config.ts";
-import { obstaclesOf } from "../core/failures.ts";
+import { isolationObstacles, obstaclesOf } from "../core/failures.ts";
 import { HostResources } from "../core/host-resources.ts";
 import { mappingOf } from "../core/ipv6.ts";
 import { NetworkModel, nothingAffected } from "../core/model.ts";
@@ -10,6 +10,7 @@ import { mtuOf } from "../core/mtu.ts";
 import { nextHostAddress } from "../core/next-host.ts";
 import type { RepairScope } from "../core/read-events.ts";
 import type { Link } from "../core/read-links.ts";
+import { bridgeTable } from "../core/table-bridge.ts";
 import { ipv4Table } from "../core/table.ts";
 import { Forwarder } from "../dns/forwarder.ts";
 import { followHostResolvers } from "../dns/host-resolvers.ts";
@@ -36,6 +37,7 @@ import { keepHalfClosed } from "./half-closed.ts";
 import { Kernel } from "./kernel.ts";
 import { MemberMtus } from "./member-mtu.ts";
 import type { HostNetworkDependencies } from "./dependencies.ts";
+import { pinMember } from "./pin-member.ts";
 import { PublishedPorts } from "./published-ports.ts";
 import { Reconciler, incomplete } from "./reconciler.ts";
 import { redirectInside } from "./redirect.ts";
@@ -101,7 +103,10 @@ export class HostNetworkDriver implements HostNetwork {
     this.#driftMonitor = new DriftMonitor({
       ...deps,
       table: config.table,
-      staticChains: Object.keys(ipv4Table({ ...config, dnsPort: DNS_PORT_PREFERRED }).chains),
+      staticChains: [
+        ipv4Table({ ...config, dnsPort: DNS_PORT_PREFERRED }),
+        bridgeTable(config),
+      ].flatMap(({ chains }) => Object.keys(chains)),
       bridgePrefix: `${config.devicePrefix}-`,
       isWanted: (identity) => resources.has(identity),
       repair: (scope) => this.#repair(scope),
@@ -173,10 +178,11 @@ export class HostNetworkDriver implements HostNetwork {
   }
 
   async keepClientAddresses(member: MemberNamespace): Promise<void> {
-    this.#mustBeOpen();
-    const bridge = this.bridgeOf(member.networkId);
-    if (bridge === undefined) throw invalid(`this host has no network ${member.networkId}`);
-    await setReturnPath(this.#deps.system, member, bridge);
+    await setReturnPath(this.#deps.system, member, this.#requireBridge(member));
+  }
+
+  async pinMember(member: MemberNamespace): Promise<void> {
+    await pinMember(this.#deps.system, member, this.#requireBridge(member).bridge);
   }
 
   async redirectInside(member: MemberNamespace, target: string): Promise<void> {
@@ -233,6 +239,13 @@ export class HostNetworkDriver implements HostNetwork {
   #mustBeOpen(): void {
     if (this.#closing === undefined) return;
     throw new HostNetworkError("closed", "the host network was closed; nothing was changed");
+  }
+
+  #requireBridge({ networkId }: MemberNamespace): NetworkBridge {
+    this.#mustBeOpen();
+    const bridge = this.bridgeOf(networkId);
+    if (bridge === undefined) throw invalid(`this host has no network ${networkId}`);
+    return bridge;
   }
 
   /** Queues a change. Resolves when it is in effect. */
@@ -315,7 +328,8 @@ export class HostNetworkDriver implements HostNetwork {
     const { config, clock } = this.#deps;
     const { failures, missingPrograms } = this.#reconciler;
     const refused = obstaclesOf(failures, this.#model.networks, config);
-    this.#obstacles = [...refused, ...missingPrograms, ...this.#admission.obstacles];
+    const missing = [...missingPrograms, ...isolationObstacles(this.#model.networks, config)];
+    this.#obstacles = [...refused, ...missing, ...this.#admission.obstacles];
     if (failures.length > 0 || !this.#ports.areAllReserved) {
       this.#cancelRetry ??= clock.setTimer(RETRY_INTERVAL_MS, () => {
         this.#cancelRetry = undefined;

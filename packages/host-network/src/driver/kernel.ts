@@ -5,6 +5,7 @@ import { type CommandPlan, planOf } from "../core/plan.ts";
 import { type Link, readLinks } from "../core/read-links.ts";
 import { type FoundTable, readTable } from "../core/read-table.ts";
 import { isDevice, type Resource } from "../core/resource.ts";
+import { bridgeTable } from "../core/table-bridge.ts";
 import type { TableDefinition, TableOptions } from "../core/table.ts";
 import { ipv4Table, tableCommands } from "../core/table.ts";
 import { ipv6Table } from "../core/table6.ts";
@@ -36,6 +37,9 @@ export class Kernel {
 
   /** Whether the host has the table for IPv6 too. Most hosts do not need it. */
   hasIpv6Table = false;
+
+  /** Whether it has the table for isolated networks. */
+  hasBridgeTable = false;
 
   /** Port of the DNS server on `127.0.0.1`. */
   dnsPort: number = DNS_PORT_PREFERRED;
@@ -89,8 +93,10 @@ export class Kernel {
   async peekTable(): Promise<readonly Resource[]> {
     const ipv4 = await this.#listTable(ipv4Table(this.#options));
     const ipv6 = await this.#listTable(ipv6Table(this.#options));
+    const bridge = await this.#listTable(bridgeTable(this.#config));
     this.hasIpv6Table = ipv6 !== undefined;
-    return [...(ipv4?.resources ?? []), ...(ipv6?.resources ?? [])];
+    this.hasBridgeTable = bridge !== undefined;
+    return [ipv4, ipv6, bridge].flatMap((table) => table?.resources ?? []);
   }
 
   /**
@@ -121,7 +127,7 @@ export class Kernel {
     if (this.#nft.chars > NFT_INPUT_CHARS_MAX) {
       await this.#nft.send(["quit"]).catch(() => undefined);
     }
-    for (const { family, table } of this.#tables) {
+    for (const { family, table } of this.#ipTables) {
       const held = `${family} ${table}_hold`;
       this.#heldTables.add(held);
       await this.changeTable([
@@ -151,8 +157,10 @@ export class Kernel {
       })),
     );
     const failure = await this.#load(tables.flatMap(removalCommands));
-    if (failure === undefined) this.hasIpv6Table = false;
-    return failure === undefined ? failures : [...failures, `nft: ${failure}`];
+    if (failure !== undefined) return [...failures, `nft: ${failure}`];
+    this.hasIpv6Table = false;
+    this.hasBridgeTable = false;
+    return failures;
   }
 
   /** Runs commands of nftables in one transaction. Returns the errors. */
@@ -175,6 +183,10 @@ export class Kernel {
   }
 
   get #tables(): TableDefinition[] {
+    return [...this.#ipTables, ...(this.hasBridgeTable ? [bridgeTable(this.#config)] : [])];
+  }
+
+  get #ipTables(): TableDefinition[] {
     return [ipv4Table(this.#options), ...(this.hasIpv6Table ? [ipv6Table(this.#options)] : [])];
   }
 

@@ -1,4 +1,5 @@
 import { compare, takeChanges } from "../core/compare.ts";
+import { isIsolated } from "../core/derive-isolation.ts";
 import { isIpv6 } from "../core/ipv6.ts";
 import { planOf } from "../core/plan.ts";
 import type { Link } from "../core/read-links.ts";
@@ -106,10 +107,16 @@ export class Reconciler {
   }
 
   /**
-   * Makes the next call of `reconcile` set up what this network needs for IPv6, if it is the first.
+   * Makes the next call of `reconcile` set up what this network needs for isolation and for IPv6,
+   * if it is the first.
    */
-  prepareFor({ encrypted = false, ipv6Subnet }: OverlayNetwork): void {
+  prepareFor(network: OverlayNetwork): void {
     const { kernel, config } = this.#deps;
+    const { encrypted = false, ipv6Subnet } = network;
+    if (isIsolated(network, config) && !kernel.hasBridgeTable) {
+      kernel.hasBridgeTable = true;
+      this.#isStale = true;
+    }
     const needsRouting = ipv6Subnet !== undefined && !this.#ipv6.isNeeded;
     const needsTable = encrypted || ipv6Subnet !== undefined || isIpv6(config.underlayAddress);
     if (!needsRouting && (!needsTable || kernel.hasIpv6Table)) return;

@@ -19,7 +19,13 @@ const serviceId = fc.constantFrom("a", "a", "b");
 
 const network = (id: fc.Arbitrary<string>): fc.Arbitrary<OverlayNetwork> =>
   fc
-    .record({ id, routingOnly: fc.boolean(), encrypted: fc.boolean(), hasIpv6: fc.boolean() })
+    .record({
+      id,
+      routingOnly: fc.boolean(),
+      isolated: fc.boolean(),
+      encrypted: fc.boolean(),
+      hasIpv6: fc.boolean(),
+    })
     .map(({ hasIpv6, ...rest }) => ({
       ...{ ...rest, vxlanId: Number(rest.id), internal: false },
       ...{ subnet: `10.0.${rest.id}.0/24`, address: `10.0.${rest.id}.1` },
@@ -42,9 +48,11 @@ const service: fc.Arbitrary<NetworkService> = fc
   .record({
     ...{ id: serviceId, networkIds, last: fc.constantFrom(5, 6, 7), via: networkId },
     ...{ ports: fc.subarray([80, 81, 82], { maxLength: 2 }), hasSiblings: fc.boolean() },
+    exemptFromIsolation: fc.boolean(),
   })
-  .map(({ id, networkIds: ids, last, via, ports, hasSiblings }) => ({
+  .map(({ id, networkIds: ids, last, via, ports, hasSiblings, exemptFromIsolation }) => ({
     id,
+    exemptFromIsolation,
     addresses: ids.map((at) => ({ networkId: at, virtualIp: `10.0.${at}.${last}`, names: [] })),
     ports: ports.map((publishedPort) => ({
       protocol: "tcp",

@@ -62,6 +62,7 @@ answerCalls({
   containerStarted: (networkId: string) => network.containerStarted(networkId),
   redirectInside: (member: MemberNamespace, target: string) =>
     network.redirectInside?.(member, target),
+  pinMember: (member: MemberNamespace) => network.pinMember?.(member),
   hostLost: (host: string) => network.hostLost(host),
   hostReturned: (host: string) => network.hostReturned(host),
   problems: () => network.problems.map(({ message }) => message),

@@ -43,8 +43,10 @@ const datagrams = createSocket("udp4");
 const datagrams6 = createSocket({ type: "udp6", ipv6Only: true });
 const heldAnswers: (() => void)[] = [];
 const lateAnswers: string[] = [];
+const received = new Set<string>();
 for (const socket of [datagrams, datagrams6]) {
   socket.on("message", (data, { address, port }) => {
+    received.add(String(data));
     if (String(data) === "later") {
       heldAnswers.push(() => socket.send(`late ${name}`, port, address));
     } else socket.send(`${name} to ${address}`, port, address);
@@ -98,6 +100,15 @@ answerCalls({
       const socket = createSocket("udp4");
       socket.send(text, port, address, () => socket.close(resolve));
     }),
+  /** Sends a datagram from one of its addresses, or from any. Resolves also if it cannot. */
+  knock: async (text: string, address: string, port: number, from: string) => {
+    const socket = createSocket(isIPv6(address) ? "udp6" : "udp4");
+    await once(socket.bind(0, from || undefined), "listening");
+    await new Promise((resolve) => socket.send(text, port, address, resolve));
+    socket.close();
+  },
+  /** Whether its server has received this datagram. */
+  hasGot: (text: string) => received.has(text),
   /** Answers at another port, in the name of another program. */
   serve: async (port: number, host = "0.0.0.0") => {
     const other = createServer((socket) => {
