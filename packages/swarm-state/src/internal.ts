@@ -69,7 +69,11 @@ export {
 } from "./swarm/objects/artifact.ts";
 export { signingRoot } from "./swarm/objects/authority.ts";
 export { BUNDLE_MEDIA_TYPE, bundlesOf } from "./swarm/objects/bundle.ts";
-export { CLIENT_ADDRESS_LABEL, directNetworkOf } from "./swarm/objects/client-address.ts";
+export {
+  CLIENT_ADDRESS_LABEL,
+  directNetworkOf,
+  ingressAddressOf,
+} from "./swarm/objects/client-address.ts";
 export {
   COMPOSE_LABEL,
   followsCompose,

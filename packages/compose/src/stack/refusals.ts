@@ -36,6 +36,7 @@ const BY_FIELD =
   /^(?:request\.)?spec\.(service|network|secret|config)s(?:\[(\d+)])?(\S*?):? (.*)/is;
 /** Such as `service shop_api: …`. */
 const BY_NAME = /^(service|network|secret|config) (\S+?)(?:-pre-start-\d+)?: (.*)/s;
+const ABOUT_PORT = /^published port \d/;
 const TOO_MANY = /^the stack has \d+ (service|network|secret|config)s/;
 const TOO_LARGE = /^the (?:request body|object|transaction) .*\d (?:bytes|values)/;
 
@@ -59,7 +60,9 @@ export function locateRefusal(parts: readonly StackObject[], message: string): N
   if (counted !== undefined) return all(counted).at(-1)?.report.describe(text);
   const [, namedKind = "", name, rest = ""] = BY_NAME.exec(text) ?? [];
   const named = all(namedKind).find((part) => part.name === name);
-  if (named !== undefined) return named.report.describe(rest);
+  if (named !== undefined) {
+    return (ABOUT_PORT.test(rest) ? named.report.at("ports") : named.report).describe(rest);
+  }
   if (TOO_LARGE.test(text)) return atLargest(parts, text);
   const words = text.split(/[^\w-]+/);
   const [first] = words.flatMap((word) => parts.find((part) => part.name === word) ?? []);

@@ -11,7 +11,6 @@ import { ProjectFolders } from "./folders/folders.ts";
 import { MountHistory } from "./folders/history.ts";
 import { withPwdMounts } from "./folders/pwd-mounts.ts";
 import { buildersOf } from "./images.ts";
-import { noticeSharedIngress } from "./isolation.ts";
 import { checkJobs, withJobsAsServices } from "./jobs.ts";
 import { KEYS } from "./keys.ts";
 import { acceptedRisksOf } from "./accepted-risks.ts";
@@ -84,7 +83,6 @@ export async function translateProject(
     const spec = await translateService({ ...stack, key, name, service, isProcess, report });
     services.push({ kind: "service", name, spec, report });
   }
-  noticeSharedIngress(services, (name) => !folders.history.hasService(name));
   noticeTraefikLabels(
     model,
     root,

@@ -68,19 +68,6 @@ test("a cookie is a secret with any mode", async () => {
   expect(stack).toMatchObject({ Secrets: [{}], Configs: [] });
 });
 
-test("a service with a route is not told to publish a port instead", async () => {
-  const text = (port: string): string =>
-    web(
-      "x-routes: { host: a.test, port: 80 }",
-      `  db: { image: a, networks: [b], ports: [${port}] }\nnetworks: { b: }`,
-    );
-  expect((await translate(text("'81:80'"))).notices).toEqual([
-    expect.stringMatching(/services.web: .* in the ingress network\.$/),
-    expect.stringContaining("give its ports `mode: host`"),
-  ]);
-  expect(await messagesOf(text("{ target: 80, published: 81, mode: host }"))).toBe("");
-});
-
 // prettier-ignore
 test.each([
   [`${PROCESS}, ports: ["127.0.0.1:81:80"]`, "listen on 127.0.0.1", `${PROCESS}, network_mode: host`],

@@ -20,29 +20,6 @@ describe("the ports of a service", () => {
   });
 });
 
-describe("two services that only the ingress network connects", () => {
-  const file = (keys: string): string => `services:
-  web: { image: web, ports: ["80:80"] }
-  admin: { image: admin, ${keys} }
-networks: { side: {} }`;
-
-  test.each([
-    [`networks: [side], ports: ["81:80"]`, 2],
-    [`networks: [side], x-routes: { host: admin.example.com, port: 80 }`, 2],
-    [`networks: [side, default], ports: ["81:80"]`, 0],
-    [`networks: [side], ports: ["0.0.0.0:81:80"]`, 0],
-  ])("with %s, %i notices name that", async (keys, count) => {
-    const { notices } = await translate(file(keys));
-    expect(notices.filter((text) => text.includes("no network in common"))).toHaveLength(count);
-  });
-
-  test("get no notice at later deployments", async () => {
-    const text = file(`networks: [side], ports: ["81:80"]`);
-    const services = (await translate(text)).stack.Services.map(({ Spec }) => Spec);
-    expect((await translate(text, {}, { services, volumes: [] })).notices).toEqual([]);
-  });
-});
-
 describe("a secret or config from a file", () => {
   const use = (file: readonly [string, number], reference = "one") =>
     translate(web(`configs: [${reference}]`, "configs: { one: { file: one } }"), { one: file });

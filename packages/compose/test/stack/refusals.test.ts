@@ -29,6 +29,7 @@ test.each([
   ],
   ["the object is larger than 1468006 bytes", "2 services.web: the stack is too large"],
   ["shop_db waits until shop_web has completed", "7 services.db: shop_db waits"],
+  ["service shop_web: published port 81:80 would bypass", "services.web.ports: published port"],
   ["stack shop was deployed or removed in the meantime", "undefined"],
 ])("the refusal `%s` gets its line", async (message, expected) => {
   const { locateRefusal } = await translate(PROJECT, { big: "a".repeat(5_000) });

@@ -23,6 +23,8 @@ const RISK_CODES = [
   "shared-node",
   "one-route-node",
   "shared-user",
+  "bypassed-route",
+  "not-isolated",
 ] as const;
 
 /** What a risk is about. docs/reference/STATUS.md describes the codes. */

@@ -375,3 +375,20 @@ test("a stack that runs on the volume of another one has a risk", async () => {
     { stack: "staging", text: "These volumes have the data of the stack shop: rows." },
   ]);
 });
+
+test("the ways to a service that an earlier release left open are risks", async () => {
+  const { swarm, read } = await start([app("web", "1", [], { labels: ROUTE })]);
+  await swarm.store.update((tx) => {
+    const web = tx.byName("service", "web")!;
+    const port = { name: "", protocol: "tcp", publishMode: "ingress" } as const;
+    const ports = [{ ...port, publishedPort: 8080, targetPort: 80 }];
+    const labels = { ...web.spec.labels, "waggle.route.0.allow": "192.0.2.1" };
+    tx.update({
+      ...web,
+      spec: { ...web.spec, labels, endpoint: { mode: "vip", ports } },
+      endpoint: { ...web.endpoint!, ports, isIsolated: undefined },
+    });
+  });
+  const { risks } = await read();
+  expect(codesOf(risks)).toEqual(expect.arrayContaining(["bypassed-route", "not-isolated"]));
+});

@@ -97,6 +97,11 @@ export function createNetworkTranslator({
   const ownAddresses = new Map<string, string>();
   const mtus = new SmallestMtus();
   const attachments = new OwnAttachments(ownNodeId);
+  /**
+   * Whether a service has asked for isolation. None does while the swarm can return to an earlier
+   * release, which would not maintain the rules.
+   */
+  let isolates = false;
 
   const takeOwn = (member: NetworkMember): void => {
     ownAddresses.clear();
@@ -105,12 +110,13 @@ export function createNetworkTranslator({
   const overlay = (network: Network): OverlayNetwork[] => {
     const address = ownAddresses.get(network.id);
     if (address === undefined) return [];
-    return [toNetwork(network, { address, mtu, hostsMtu: mtus.of(network.id) })];
+    return [toNetwork(network, { address, mtu, hostsMtu: mtus.of(network.id), isolates })];
   };
   const take = (changed: NetworkUpdate["changed"]): void => {
     for (const item of changed) {
       if (item.kind === "network") networks.set(item.id, item);
       if (item.kind === "member" && item.id === ownNodeId) takeOwn(item);
+      if (item.kind === "endpoint" && item.isIsolated === true) isolates = true;
     }
   };
 
@@ -133,12 +139,13 @@ export function createNetworkTranslator({
       };
     },
     toChange: ({ changed, removed }) => {
+      const isolated = isolates;
       take(changed);
       const gone = (kind: string): string[] =>
         removed.flatMap((key) => (key.startsWith(`${kind}/`) ? [key.slice(kind.length + 1)] : []));
       for (const id of gone("network")) networks.delete(id);
       const isOwnChanged = changed.some((item) => item.id === ownNodeId);
-      const ids = new Set(isOwnChanged ? networks.keys() : []);
+      const ids = new Set(isOwnChanged || isolates !== isolated ? networks.keys() : []);
       for (const id of mtus.apply(changed, gone("member"))) ids.add(id);
       for (const item of changed) if (item.kind === "network") ids.add(item.id);
       const concerned = [...ids].flatMap((id) => networks.get(id) ?? []);
@@ -160,11 +167,12 @@ interface OwnSettings {
   readonly address: string;
   readonly mtu: number | undefined;
   readonly hostsMtu: number | undefined;
+  readonly isolates: boolean;
 }
 
 function toNetwork(
   { id, vxlanId, subnet, ipv6Subnet, spec }: Network,
-  { address, mtu, hostsMtu }: OwnSettings,
+  { address, mtu, hostsMtu, isolates }: OwnSettings,
 ): OverlayNetwork {
   const wanted = Number(spec.driver.options[MTU_OPTION] ?? mtu);
   return {
@@ -174,7 +182,7 @@ function toNetwork(
     internal: spec.internal,
     // The Engine answers reverse lookups for its own containers, with its name for the network.
     ...(spec.ingress
-      ? { routingOnly: true }
+      ? { routingOnly: true, ...(isolates && { isolated: true }) }
       : { domains: [spec.name, `waggle-${id}`].filter(isDnsName) }),
     address,
     ...(!Number.isNaN(wanted) && { mtu: wanted }),
@@ -231,7 +239,7 @@ function roleOf({ serviceId, containerId, directNetworkId }: NetworkMember): Par
 }
 
 function toService(
-  { id, networks, ports, siblingGroup, callsFromVirtualIp = false }: NetworkService,
+  { id, networks, ports, siblingGroup, callsFromVirtualIp = false, isIsolated }: NetworkService,
   known: ReadonlyMap<string, Network>,
 ): HostService {
   const ingress = networks.find(({ networkId }) => known.get(networkId)?.spec.ingress === true);
@@ -245,6 +253,7 @@ function toService(
     })),
     ports: ingress === undefined ? [] : ports.flatMap((port) => toPort(port, ingress.networkId)),
     ...(siblingGroup !== undefined && { siblingGroup, callsFromVirtualIp }),
+    ...(ingress !== undefined && isIsolated !== true && { exemptFromIsolation: true }),
   };
 }
 

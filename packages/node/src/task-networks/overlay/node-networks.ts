@@ -3,7 +3,13 @@ import type { HostNetwork, MissingPart } from "@waggle/host-network";
 import { ExecutorError, type NetworkUpdate } from "@waggle/swarm-agent";
 import type { TaskNetwork, TaskNetworks } from "@waggle/swarm-agent/docker";
 import type { NetworkAddress, NodeCondition, NodeDescription, Task } from "@waggle/swarm-state";
-import { directNetworkOf, localSourcesOf, orTimeout, sleep } from "@waggle/swarm-state/internal";
+import {
+  directNetworkOf,
+  ingressAddressOf,
+  localSourcesOf,
+  orTimeout,
+  sleep,
+} from "@waggle/swarm-state/internal";
 import { isLoopback } from "../../base/addresses.ts";
 import type { NodeContext } from "../../base/context.ts";
 import { messageOf } from "../../base/errors.ts";
@@ -237,10 +243,21 @@ export class HostNodeNetworks implements NodeNetworks {
         this.#options.logger.warn(message, { taskId: task.id, error: messageOf(error) });
       });
     }
+    await this.#pin(task, namespace).catch((error: unknown) => {
+      const message = "another task on this node could intercept the traffic of this one";
+      this.#options.logger.warn(message, { taskId: task.id, error: messageOf(error) });
+    });
     if (own === undefined) return;
     // After a restart of the agent, the host may not have the network yet.
     await this.#untilApplied();
     await this.#host.keepClientAddresses({ ...own, namespace });
+  }
+
+  async #pin(task: Task, namespace: string): Promise<void> {
+    const address = ingressAddressOf(task);
+    if (address === undefined) return;
+    if (this.#host.bridgeOf(address.networkId) === undefined) await this.#untilApplied();
+    await this.#host.pinMember?.({ ...address, namespace });
   }
 
   async started(task: Task): Promise<void> {

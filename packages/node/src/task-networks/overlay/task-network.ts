@@ -1,7 +1,7 @@
 import type { NetworkBridge } from "@waggle/host-network";
 import type { TaskNetwork } from "@waggle/swarm-agent/docker";
 import type { Network, NetworkAddress, Task } from "@waggle/swarm-state";
-import { followsCompose, ipv6AddressOf } from "@waggle/swarm-state/internal";
+import { followsCompose, ingressAddressOf, ipv6AddressOf } from "@waggle/swarm-state/internal";
 import { canRunFallbackDns } from "./fallback-dns.ts";
 
 /**
@@ -30,16 +30,17 @@ export function toTaskNetwork(
  * to the address of that name: the one in its first network by name, with internal networks last.
  */
 export function ingressRedirectOf(
-  { addresses = [], service, spec }: Pick<Task, "addresses" | "service" | "spec">,
+  task: Pick<Task, "addresses" | "service" | "spec">,
   networkOf: (id: string) => Network | undefined,
 ): { readonly from: NetworkAddress; readonly to: string } | undefined {
-  const isNamed = (at: NetworkAddress): boolean =>
-    spec.networks?.some(({ networkId }) => networkId === at.networkId) === true;
+  const { addresses = [], service } = task;
   const rankOf = ({ networkId }: NetworkAddress): string => {
     const { internal = false, name = "" } = networkOf(networkId)?.spec ?? {};
     return `${Number(internal)} ${name}`;
   };
-  const from = addresses.find((at) => !isNamed(at));
-  const [first] = addresses.filter(isNamed).sort((a, b) => (rankOf(a) < rankOf(b) ? -1 : 1));
+  const from = ingressAddressOf(task);
+  const [first] = addresses
+    .filter((at) => at !== from)
+    .sort((a, b) => (rankOf(a) < rankOf(b) ? -1 : 1));
   return followsCompose(service) && from && first ? { from, to: first.address } : undefined;
 }

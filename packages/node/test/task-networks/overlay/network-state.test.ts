@@ -140,3 +140,15 @@ test("the DNS servers of an attached container stay until it is removed", () => 
   translator.toChange({ changed: [], removed: [`member/${attached.id}`] });
   expect(translator.withResolvers(address, [])).toBeUndefined();
 });
+
+test("the ingress network is isolated from the first service that asks for it", () => {
+  const translator = create();
+  const networks = [{ networkId: id("front"), names: [] }];
+  const old: NetworkService = { kind: "endpoint", id: id("old"), networks, ports: [] };
+  const state = translator.toState([network("front", true), member("n1", "n1"), old]);
+  expect(state.networks[0]).not.toHaveProperty("isolated");
+  expect(state.services).toMatchObject([{ exemptFromIsolation: true }]);
+  const change = translator.toChange({ changed: [{ ...old, isIsolated: true }], removed: [] });
+  expect(change.networks?.put).toMatchObject([{ isolated: true }]);
+  expect(change.services?.put?.[0]).not.toHaveProperty("exemptFromIsolation");
+});

@@ -31,6 +31,7 @@ import {
   writablePathsOf,
 } from "../../rules/own-users.ts";
 import { validateReferences } from "../../rules/references.ts";
+import { refuseBypasses } from "../../rules/routes/bypasses.ts";
 import { validateRoutes } from "../../rules/routes/validate.ts";
 import { changedJobFields, newJobFields } from "../../rules/schedules/job-fields.ts";
 import { isScheduled } from "../../rules/schedules/labels.ts";
@@ -144,6 +145,8 @@ export function writeNewService(
   validateProtocols(spec.endpoint, undefined);
   validatePortsFree(tx, spec.endpoint, undefined);
   validateRoutes(tx, spec, { serviceId: id, stack });
+  // A deployment was checked as a whole, unless it is a rollback, which must not be refused.
+  if (stack === undefined) refuseBypasses(spec);
   tx.create<Service>({
     kind: "service",
     id,
@@ -157,6 +160,7 @@ export function writeNewService(
       spec,
       before: undefined,
       ingress: () => requireIngress(tx, newId),
+      isolates: true,
     }),
     ...(isJob(spec) && newJobFields(tx, spec)),
   });
@@ -208,6 +212,7 @@ export function writeServiceUpdate(
   validateProtocols(spec.endpoint, stored.endpoint);
   validatePortsFree(tx, spec.endpoint, id);
   validateRoutes(tx, spec, { serviceId: id, stack: request.stack });
+  if (request.stack === undefined) refuseBypasses(spec, stored);
   const sameTasks = needsSameTasks(spec, service.spec);
   tx.update({
     ...service,
@@ -222,6 +227,7 @@ export function writeServiceUpdate(
       spec,
       before: service.endpoint,
       ingress: () => requireIngress(tx, newId),
+      isolates: !sameTasks || request.stack !== undefined,
     }),
     ...changedJobFields(tx, service, spec, sameTasks),
   });

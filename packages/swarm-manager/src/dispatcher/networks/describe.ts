@@ -210,6 +210,7 @@ function describeService(view: View, { id, spec, endpoint }: Service): NetworkSe
     ...(targetPorts.length > 0 && { targetPorts: Object.freeze(targetPorts) }),
     ...(routedPorts.length > 0 && { routedPorts: Object.freeze(routedPorts) }),
     ...(endpoint?.proxyProtocol !== undefined && { proxyProtocol: endpoint.proxyProtocol }),
+    ...(endpoint?.isIsolated === true && { isIsolated: true }),
     ...siblingFieldsOf(view, spec),
   });
 }

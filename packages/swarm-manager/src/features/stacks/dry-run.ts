@@ -8,6 +8,7 @@ import { isEncryptedBySwarm } from "../../planner/network-needs.ts";
 import { isTaskDirty } from "../../planner/dirty-tasks.ts";
 import { isLive } from "../../planner/task-predicates.ts";
 import { requireObject } from "../../require.ts";
+import { awaitsIsolation } from "../../rules/endpoints/allocate.ts";
 import {
   contentOf,
   deployedServices,
@@ -30,6 +31,8 @@ import { withErrorContext, asStackService, type Proposal } from "./proposal.ts";
 import { removableNetworks } from "./remove.ts";
 import { Rollout } from "./rollout.ts";
 import { requireMember, restartReason } from "./write-service.ts";
+
+const ISOLATION_DETAIL = "cut off from services with which it shares only the ingress network";
 
 type Write = (step: Parameters<typeof applyStep>[1]) => void;
 
@@ -151,7 +154,13 @@ function simulateService(
   const reason = old && restartReason(rollout, wanted);
   write({ type: "write", wanted });
   const next = requireObject(view, "service", rollout.progress.get(name)?.serviceId ?? "");
-  if (deepEqual(next.spec, old?.spec)) return undefined;
+  const isolation = old !== undefined && awaitsIsolation(view, old) ? [ISOLATION_DETAIL] : [];
+  if (deepEqual(next.spec, old?.spec)) {
+    const kind = isJob(next.spec) ? "job" : "service";
+    return isolation.length === 0
+      ? undefined
+      : { ...change(kind, name, "update"), details: isolation };
+  }
   const runs = runsImmediately(next.spec) && rollout.hasNewTasks(name);
   const action = runs ? "run" : old === undefined ? "create" : "update";
   const made = change(isJob(next.spec) ? "job" : "service", name, action);
@@ -171,7 +180,7 @@ function simulateService(
   const outage = outageOf(view, { old, next }, replaced);
   return {
     ...made,
-    details: details.length > 0 ? details : [reason ?? "order of settings"],
+    details: [...(details.length > 0 ? details : [reason ?? "order of settings"]), ...isolation],
     restarts,
     ...(outage && { outage }),
   };

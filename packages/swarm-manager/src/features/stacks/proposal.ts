@@ -24,6 +24,7 @@ import { routeSpecsOf, validateRoutesFit } from "../../rules/endpoints/routes.ts
 import { withOwnUser } from "../../rules/own-users.ts";
 import { isRestricted, requireStackAccess } from "../../rules/ownership.ts";
 import { runsOf } from "../../rules/revision-runs.ts";
+import { refuseBypasses } from "../../rules/routes/bypasses.ts";
 import { validateTimes } from "../../rules/schedules/occurrences.ts";
 import {
   contentOf,
@@ -104,7 +105,10 @@ async function fromSpec(context: ForkWork, stack: string, spec: StackSpec): Prom
   }
   const ordered = withReadPaths(servicesInOrder(spec));
   for (const { spec: each } of ordered) {
-    withErrorContext(`service ${each.name}`, () => routeSpecsOf(each));
+    withErrorContext(`service ${each.name}`, () => {
+      routeSpecsOf(each);
+      refuseBypasses(each);
+    });
   }
   validateRoutesFit(ordered.map((service) => service.spec));
   const files: StackFile[] = [];

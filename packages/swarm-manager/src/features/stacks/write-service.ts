@@ -20,6 +20,7 @@ import { deepEqual } from "../../internal/deep-equal.ts";
 import { needsCommand } from "../../planner/single-runs.ts";
 import { isLive, isUnassigned } from "../../planner/task-predicates.ts";
 import { requireObject } from "../../require.ts";
+import { awaitsIsolation } from "../../rules/endpoints/allocate.ts";
 import { isScheduled } from "../../rules/schedules/labels.ts";
 import { undoneRunOf } from "./data/undone-jobs.ts";
 import { JOB_TASKS_CANCELLED_MAX } from "./limits.ts";
@@ -55,6 +56,9 @@ export function writeService(
   const rollback =
     rollout.isRollback && spec.rollback !== undefined && deepEqual(spec, live.previousSpec);
   if (!deepEqual(spec, live.spec)) updateStackService(context, live, { spec, rollback });
+  else if (live.endpoint !== undefined && awaitsIsolation(tx, live)) {
+    tx.update({ ...live, endpoint: { ...live.endpoint, isIsolated: true } });
+  }
   const { specVersion, jobStatus } = requireObject(tx, "service", live.id);
   if (live.schedule !== undefined) dropOutdatedTasks(tx, live.id, specVersion);
   const hasNewTasks =

@@ -11,10 +11,12 @@ import { explainClusters } from "../../explain/clusters.ts";
 import { clusterOfService } from "../../planner/clusters/lookup.ts";
 import { foreignOwnerOf } from "../../planner/volumes/ownership.ts";
 import { isRiskAccepted, type RiskCode } from "../../rules/accepted-risks.ts";
+import { awaitsIsolation } from "../../rules/endpoints/allocate.ts";
 import { abbreviateList, namedNode } from "../../rules/format.ts";
 import { offsiteOf, offsiteProblem } from "../../rules/offsite.ts";
 import { canConvertServices, lacksOwnUser, switchesUsers } from "../../rules/own-users.ts";
-import { stackExists } from "../../rules/stack-members.ts";
+import { bypassesOf } from "../../rules/routes/bypasses.ts";
+import { findStack, stackExists } from "../../rules/stack-members.ts";
 import { copyStatusOf } from "../../rules/standby.ts";
 import { isNodeLost } from "../../rules/volume-advice.ts";
 import { backupTimeOf, type LocalData } from "./data.ts";
@@ -75,6 +77,16 @@ const WORDINGS = {
     advice: "Run `swarm-node deploy`.",
     command: "Run `swarm-node service update --force SERVICE`.",
   },
+  "bypassed-route": {
+    title: "A published port of these services bypasses the password or allow list of a route",
+    advice: "Remove the port from `ports`, and run `swarm-node deploy`.",
+    command: "Run `swarm-node service update --publish-rm PORT SERVICE`.",
+  },
+  "not-isolated": {
+    title: "These services can reach, and be reached by, others in the ingress network",
+    advice: "Run `swarm-node deploy`, which restarts no task for this.",
+    command: "Run `swarm-node service update --force SERVICE`.",
+  },
 } as const;
 
 /** Obstacles of a failover that the line of another cause reports. */
@@ -95,6 +107,10 @@ export async function findStackRisks(
       ...backupRisks(context, each),
       ...sharingRisks(view, each),
     );
+    await pause();
+  }
+  for (const service of scope.services) {
+    instances.push(...accessRisks(view, service));
     await pause();
   }
   // With one machine, the risk `quorum` says all that there is to say about placement.
@@ -197,6 +213,20 @@ function userRisks(view: View, { services }: Scope): Instance[] {
     const { name } = service.spec;
     return { code: "shared-user", name, stack, services: [service], title, advice: advice + first };
   });
+}
+
+/** The ways to a service that earlier releases left open. */
+function accessRisks(view: View, service: Service): Instance[] {
+  const { spec } = service;
+  const stack = stackNameOf(spec);
+  const codes = [
+    ...(bypassesOf(spec).length > 0 ? (["bypassed-route"] as const) : []),
+    ...(awaitsIsolation(view, service) ? (["not-isolated"] as const) : []),
+  ];
+  // A stack of `docker stack deploy` has no revisions, and gets the command.
+  const deployed = codes.length > 0 && findStack(view, stack) !== undefined ? stack : "";
+  const about = { name: spec.name, stack, services: [service] };
+  return codes.map((code) => ({ ...about, code, ...wordingOf(code, deployed) }));
 }
 
 function outageRisks(view: View, outage: Outage, hasData: boolean): Instance[] {

@@ -28,7 +28,8 @@ export function prepareRollback(view: View, service: Service): Rollback | undefi
     validateReferences(view, spec.task);
     validatePortsFree(view, spec.endpoint, serviceId);
     validateRoutesFree(view, resolveRoutes(view, spec), { serviceId });
-    return { spec, endpoint: allocateEndpoint(view, { serviceId, spec, before, ingress }) };
+    const request = { serviceId, spec, before, ingress, isolates: true };
+    return { spec, endpoint: allocateEndpoint(view, request) };
   } catch (error) {
     if (error instanceof ControlError) return { obstacle: error.message };
     throw error;

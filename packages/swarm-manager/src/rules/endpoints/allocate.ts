@@ -2,11 +2,18 @@ import type {
   Network,
   NetworkAddress,
   PortConfig,
+  Service,
   ServiceEndpoint,
   ServiceSpec,
   View,
 } from "@waggle/swarm-state";
-import { addressKey, hostnameOf, portKey, readRouteLabels } from "@waggle/swarm-state/internal";
+import {
+  addressKey,
+  hostnameOf,
+  portKey,
+  readRouteLabels,
+  swarmStateVersion,
+} from "@waggle/swarm-state/internal";
 import { chooseAddress, isAddressTaken } from "../../addressing/choose-address.ts";
 import { invalid, precondition } from "../../errors.ts";
 import { requireObject } from "../../require.ts";
@@ -16,6 +23,8 @@ import { resolveRoutes } from "./routes.ts";
 
 export const PROXY_PROTOCOL_LABEL = "waggle.proxy-protocol";
 
+const ISOLATION_VERSION = 22;
+
 /** What {@link allocateEndpoint} needs to know of the service. */
 export interface EndpointRequest {
   readonly serviceId: string;
@@ -24,6 +33,8 @@ export interface EndpointRequest {
   readonly before: ServiceEndpoint | undefined;
   /** Returns the ingress network. Called only if the service needs it. */
   readonly ingress: () => Network;
+  /** Whether a service that is not yet isolated in the ingress network becomes so. */
+  readonly isolates: boolean;
 }
 
 /**
@@ -34,7 +45,7 @@ export interface EndpointRequest {
  */
 export function allocateEndpoint(
   view: View,
-  { serviceId, spec, before, ingress }: EndpointRequest,
+  { serviceId, spec, before, ingress, isolates }: EndpointRequest,
 ): ServiceEndpoint | undefined {
   const networks = (spec.task.networks ?? []).map(({ networkId }) =>
     requireObject(view, "network", networkId),
@@ -44,6 +55,7 @@ export function allocateEndpoint(
   const routes = resolveRoutes(view, spec);
   if (networks.length + published.length + routes.length === 0) return undefined;
   if (usesIngress(spec)) networks.unshift(retiredIngressOf(view, before) ?? ingress());
+  const isIsolated = before?.isIsolated === true || (isolates && canIsolate(view));
   const isVirtual = spec.endpoint?.mode !== "dnsrr";
   return {
     virtualAddresses: isVirtual
@@ -52,7 +64,21 @@ export function allocateEndpoint(
     ports: choosePorts(view, published, before?.ports ?? []),
     ...(proxyProtocol !== undefined && { proxyProtocol }),
     ...(routes.length > 0 && { routes }),
+    ...(isIsolated && usesIngress(spec) && { isIsolated }),
   };
+}
+
+/**
+ * Whether the service is in the ingress network as an earlier release left it, and could be isolated
+ * now. An upgrade does not do that, because its tasks may depend on reaching others there.
+ */
+export function awaitsIsolation(view: View, { spec, endpoint }: Service): boolean {
+  return endpoint?.isIsolated !== true && usesIngress(spec) && canIsolate(view);
+}
+
+/** False while an update can be undone: earlier releases would not maintain the nodes' rules. */
+function canIsolate(view: View): boolean {
+  return swarmStateVersion(view) >= ISOLATION_VERSION;
 }
 
 /** Whether the tasks are connected to the ingress network. */

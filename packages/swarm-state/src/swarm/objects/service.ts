@@ -82,6 +82,11 @@ export interface ServiceEndpoint {
   readonly proxyProtocol?: number | undefined;
   /** The routes that the labels of the service describe. */
   readonly routes?: readonly Route[] | undefined;
+  /**
+   * Only in the ingress network: whether its tasks are kept apart from others there. The services
+   * without it, which earlier releases have written, still reach each other.
+   */
+  readonly isIsolated?: boolean | undefined;
 }
 
 /** The user-defined settings of a service. */
@@ -218,6 +223,7 @@ export const serviceSchema: Schema<Service> = record<Service>({
       ports: list(portSchema, LIST_ITEMS_MAX),
       proxyProtocol: optional(integer(1, 2)),
       routes: optional(list(routeSchema, LIST_ITEMS_MAX)),
+      isIsolated: optional(flag, { since: 22 }),
     }),
   ),
   jobStatus: optional(record<JobStatus>({ iteration: count, startedAtMs: number() })),

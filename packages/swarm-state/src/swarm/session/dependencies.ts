@@ -123,6 +123,8 @@ export interface NetworkService {
   readonly siblingGroup?: number | undefined;
   /** Whether its siblings see its virtual IP as the source of its TCP connections. */
   readonly callsFromVirtualIp?: boolean | undefined;
+  /** `ServiceEndpoint.isIsolated`. */
+  readonly isIsolated?: boolean | undefined;
 }
 
 /**
@@ -179,6 +181,7 @@ const endpointSchema = record<NetworkService>({
   proxyProtocol: optional(integer(1, 2)),
   siblingGroup: optional(integer(1, 2 ** 31)),
   callsFromVirtualIp: optional(flag),
+  isIsolated: optional(flag),
 });
 
 /** Schema of {@link Dependency}. */

@@ -1,19 +1,15 @@
 // Finds newly exposed services. A forgotten override file can open a site or a database to
 // all. Routes and ports can move between services, so this compares what a client reaches
 // before and after a deployment.
-import { BlockList, isIPv6 } from "node:net";
 import type { PortConfig, Route, Service, View } from "@waggle/swarm-state";
 import { isProtected, routesOf, wildcardOf } from "@waggle/swarm-state/internal";
+import { isLocal } from "../../../rules/routes/bypasses.ts";
 import { type OwnedRoute, routesOfHost } from "../../../rules/routes/sites.ts";
 import { deployedServices } from "../../../rules/stack-members.ts";
 import type { Hazard } from "../api.ts";
 import { portTexts, routeName } from "../spec-diff.ts";
 import { mayBeSuccessor, type BeforeAndAfter } from "../successors.ts";
 import type { TriedDeployment } from "./tried.ts";
-
-const LOOPBACK = new BlockList();
-LOOPBACK.addSubnet("127.0.0.0", 8);
-LOOPBACK.addAddress("::1", "ipv6");
 
 const PROTECTIONS = [
   { field: "password", article: "a", name: "password" },
@@ -158,8 +154,4 @@ function portLosses(views: BeforeAndAfter, old: Service, services: readonly Serv
 
 function portsOf(service: Service | undefined): readonly PortConfig[] {
   return service?.spec.endpoint?.ports ?? [];
-}
-
-function isLocal({ address }: PortConfig): boolean {
-  return address !== undefined && LOOPBACK.check(address, isIPv6(address) ? "ipv6" : "ipv4");
 }
