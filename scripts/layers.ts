@@ -89,7 +89,7 @@ const manager: Layers = [
   "control",
   ["membership", "explain"],
   "features/users",
-  ["features/schedules", "features/https", "features/volumes"],
+  ["features/schedules", "features/https", "features/volumes", "features/encryption"],
   ["features/artifacts", "features/backups", "features/routes", "features/variables"],
   "features/stacks",
   ["features/one-offs", "features/alerts", "features/ingress", "features/offsite"],

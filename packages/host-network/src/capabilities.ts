@@ -1,3 +1,4 @@
+import { usesWireGuard } from "./core/encryption.ts";
 import { bridgeTable } from "./core/table-bridge.ts";
 import { ipv4Table, tableCommands, type TableDefinition, type TableOptions } from "./core/table.ts";
 import { HostNetworkError } from "./errors.ts";
@@ -68,14 +69,15 @@ export async function probeCapabilities(
  *   have.
  */
 export function mustBeSupported(
-  { id, encrypted = false, ipv6Subnet }: OverlayNetwork,
+  network: OverlayNetwork,
   { encryption, ipv6 = false }: HostCapabilities,
 ): void {
+  const { id, ipv6Subnet } = network;
   const refuse = (reason: string): never => {
     const message = `this host does not support network ${id}; nothing was changed. ${reason}`;
     throw new HostNetworkError("unsupported", message);
   };
-  if (encrypted && encryption?.reason !== undefined) refuse(encryption.reason);
+  if (usesWireGuard(network) && encryption?.reason !== undefined) refuse(encryption.reason);
   if (ipv6Subnet !== undefined && !ipv6) refuse("Its kernel has no IPv6.");
 }
 

@@ -85,6 +85,13 @@ export interface HostNetwork {
    */
   pinMember?(member: MemberNamespace): Promise<void>;
   /**
+   * Tries the encrypted tunnels of the networks whose `encryptionStage` is `accepting`. Resolves to
+   * the hosts that only plain frames reach, and that the next stage would therefore cut off. It
+   * asks the members with `isHost`, and takes up to 6 s for one that does not answer.
+   * @throws HostNetworkError `closed`. The error of a socket, if a network lacks its address.
+   */
+  probeEncryption(): Promise<readonly string[]>;
+  /**
    * Marks a host as lost. Its members get no new connections, and existing ones are reset.
    * This applies until {@link hostReturned}, also to members that are added later.
    */

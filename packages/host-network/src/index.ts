@@ -5,6 +5,7 @@
  */
 export type {
   Changes,
+  EncryptionStage,
   HostNetworkObstacle,
   Member,
   MemberAddress,

@@ -26,6 +26,11 @@ export interface OverlayNetwork {
    */
   readonly encrypted?: boolean;
   /**
+   * Encrypts a plain network without interrupting it, and overrides `encrypted`. Give all hosts one
+   * stage before any gets the next, and keep the last. Default: none.
+   */
+  readonly encryptionStage?: EncryptionStage;
+  /**
    * IPv6 subnet, e.g. `fd00:20::/64`, at least as large as `subnet`. Each IPv4 address of the
    * network then has an IPv6 address at the same position: `10.20.0.11` has `fd00:20::b`. Default:
    * no IPv6.
@@ -56,6 +61,15 @@ export interface MemberAddress {
   /** Default: `02:42` followed by the IPv4 address, as in Docker Engines before version 28. */
   readonly mac?: string;
 }
+
+/**
+ * How far a host is in encrypting a plain network.
+ *
+ * - `accepting`: it sends plain frames, and accepts both kinds. The MTU is already the smaller one.
+ * - `sending`: it sends encrypted frames, and accepts both kinds.
+ * - `done`: it sends and accepts only encrypted frames.
+ */
+export type EncryptionStage = "accepting" | "sending" | "done";
 
 /** A container, process or other host with addresses in the networks. */
 export interface Member {

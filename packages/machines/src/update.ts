@@ -14,6 +14,12 @@ import type { HoldChange } from "./setup-messages.ts";
 import { fetchStateVersion, requireSupportedNodes } from "./supported-releases.ts";
 import { findDegradedClusters } from "./swarm/clusters.ts";
 import {
+  decideEncryption,
+  encryptAfterUpdate,
+  provideWireGuard,
+  setEncryption,
+} from "./swarm/encryption.ts";
+import {
   addressIn,
   contextOfSession,
   findMembers,
@@ -38,6 +44,8 @@ export interface UpdateOptions extends InstallOptions {
   readonly parallelism?: number | undefined;
   /** Ends the hold. */
   readonly finalize?: boolean | undefined;
+  /** False: a swarm that has not decided yet keeps its plain networks. */
+  readonly encrypt?: boolean | undefined;
 }
 
 /**
@@ -104,7 +112,20 @@ export async function updateMachines(
       ...(await readInstalled(login)),
     }));
     const steps = planHoldChanges(machines, await fetchStateVersion(client), options);
-    await runSteps(steps, { client, installer: new Installer(session, options), session, options });
+    const isHeld = steps.some(({ holdChange }) => holdChange?.type === "hold");
+    const { EncryptNetworks: setting } = (await client.swarm.inspect()).Spec;
+    // Only an update of all machines turns it on, and a held one must remain reversible.
+    const newSetting = decideEncryption(setting, options, names.length === 0 && !isHeld);
+    const shells = logins.map(([, login]) => login);
+    const { install } = options;
+    // A node looks for WireGuard only at its start.
+    const mustRestart = newSetting === true || (setting === true && install === true);
+    if (mustRestart)
+      await provideWireGuard(shells, { install, isAlone: nodes.length === 1 }, session);
+    const installer = new Installer(session, options);
+    await runSteps(steps, { client, installer, session, options, mustRestart });
+    // Not before the steps, because managers of earlier releases would drop this value.
+    if (newSetting === false) await setEncryption(client, false);
     if (skipped.length > 0) {
       throw new MachineError(
         "update-incomplete",
@@ -114,7 +135,8 @@ export async function updateMachines(
     session.say(
       `${names.length === 0 ? "All" : "These"} machines run swarm-node ${options.release.name}.`,
     );
-    if (steps.some(({ holdChange }) => holdChange?.type === "hold")) {
+    if (newSetting === true) await encryptAfterUpdate(client, shells, session);
+    if (isHeld) {
       session.say(
         "The update is held, so features that need a newer state version stay off. Keep it with `swarm-node machine update --finalize`, or undo it with `swarm-node machine update --rollback`.",
       );
@@ -254,11 +276,13 @@ interface UpdateContext {
   readonly installer: Installer;
   readonly session: Session;
   readonly options: UpdateOptions;
+  /** Whether the nodes restart even if they have the release already. */
+  readonly mustRestart?: boolean | undefined;
 }
 
 async function updateOne(
   { node, login, holdChange }: UpdateStep,
-  { client, installer, session, options }: UpdateContext,
+  { client, installer, session, options, mustRestart }: UpdateContext,
 ): Promise<void> {
   const unavailable = await untilNone(session, async () =>
     isManager(node) ? missingForQuorum(await client.nodes.list(), node.ID) : [],
@@ -274,7 +298,11 @@ async function updateOne(
   if (options.force !== true && !isRepair) await awaitHealthyClusters(client, node, session);
   // With autolock, a manager needs this key after its restart.
   const key = isManager(node) ? await client.swarm.unlockKey() : "";
-  const { isForeign } = await installer.install(login, () => ({ members: [node.ID], holdChange }));
+  const { isForeign } = await installer.install(login, () => ({
+    members: [node.ID],
+    holdChange,
+    mustRestart,
+  }));
   if (isForeign) {
     throw new MachineError(
       "foreign-node",

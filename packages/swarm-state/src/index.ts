@@ -303,3 +303,4 @@ export {
   TEMPLATES_FEATURE,
   withTemplates,
 } from "./swarm/templates/spec-templates.ts";
+export type { EncryptionStage } from "./swarm/objects/network.ts";

@@ -257,3 +257,4 @@ export {
 } from "./swarm/objects/standby.ts";
 export { VOLUMES_FEATURE } from "./swarm/ports/volume-access.ts";
 export { textKeys } from "./swarm/store/tables/text-index.ts";
+export { ENCRYPTION_STAGES_FEATURE } from "./swarm/objects/network.ts";

@@ -175,8 +175,11 @@ test("after a rollback, the baseline has all changes from the time of the hold",
   await expectUndisturbed();
 });
 
-test("an update without a hold is final", async () => {
-  expect(await newCli("machine update")).toContain("All machines run");
+test("an update without a hold is final, and encrypts the networks", async () => {
+  expect((await api().swarm.inspect()).Spec.EncryptNetworks).toBeUndefined();
+  expect(await newCli("machine update")).toMatch(/All machines run.*now encrypts the traffic/s);
+  const tunnels = await laptop.hosts.get(WORKER).run("ip -d -o link show type vxlan".split(" "));
+  expect(tunnels).toMatch(/^(.* dev wgle-.*\n?)+$/);
   expect(await listUpgraded()).toEqual(ALL);
   await writeOrder(newCli, "h1");
   const all = Array.from({ length: orders }, (_, at) => `order ${at + 1}\n`);

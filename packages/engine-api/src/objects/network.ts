@@ -126,10 +126,11 @@ function firstAddress(subnet: string): string {
   return [...bytes.slice(0, 3), (bytes[3] ?? 0) + 1].join(".");
 }
 
-function writeOptions({ spec, vxlanId }: Network): TextMap {
+/** A network counts as encrypted once no node accepts plain frames. */
+function writeOptions({ spec, vxlanId, encryptionStage }: Network): TextMap {
   return {
     "com.docker.network.driver.overlay.vxlanid_list": String(vxlanId),
-    ...(spec.encrypted === true && { encrypted: "" }),
+    ...(spec.encrypted === true && encryptionStage !== "sending" && { encrypted: "" }),
     ...spec.driver.options,
   };
 }

@@ -25,7 +25,14 @@ export function bridgeName({ devicePrefix }: HostConfig, vxlanId: number): strin
   return `${devicePrefix}-${vxlanId}`;
 }
 
-/** Name of the VXLAN device in that bridge. */
-export function tunnelName({ devicePrefix }: HostConfig, vxlanId: number): string {
-  return `${devicePrefix}x-${vxlanId}`;
+/**
+ * Name of the VXLAN device in that bridge.
+ * @param isSecond - Whether it is the one that replaces a plain device.
+ */
+export function tunnelName(
+  { devicePrefix }: HostConfig,
+  vxlanId: number,
+  isSecond = false,
+): string {
+  return `${devicePrefix}${isSecond ? "y" : "x"}-${vxlanId}`;
 }

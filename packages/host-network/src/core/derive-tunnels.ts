@@ -1,34 +1,56 @@
 import type { OverlayNetwork } from "../types.ts";
 import { bridgeName, type HostConfig, tunnelName } from "./config.ts";
-import { endpointOf, tunnelAddress, wireGuardDevice, wireGuardName } from "./encryption.ts";
+import {
+  acceptsPlain,
+  endpointOf,
+  sendsEncrypted,
+  tunnelAddress,
+  usesWireGuard,
+  wireGuardDevice,
+  wireGuardName,
+} from "./encryption.ts";
 import { canonical, isIpv6 } from "./ipv6.ts";
 import { mtuOf } from "./mtu.ts";
 import { element, type Resource } from "./resource.ts";
 
-/** The resources that carry a network's frames to other hosts. */
+/**
+ * The resources that carry a network's frames to other hosts. While a plain network is being
+ * encrypted, its bridge has both tunnels.
+ */
 export function tunnelResources(network: OverlayNetwork, config: HostConfig): Resource[] {
-  const { vxlanId, encrypted = false } = network;
+  const { vxlanId } = network;
   const { publicKey, underlayAddress } = config;
   const id = String(vxlanId);
   const tunnel = {
     kind: "tunnel",
-    name: tunnelName(config, vxlanId),
     bridge: bridgeName(config, vxlanId),
     vxlanId,
     port: config.vxlanPort,
     mtu: mtuOf(network, config),
   } as const;
-  if (!encrypted) {
-    const ids = isIpv6(underlayAddress) ? "vxlan_ids6" : "vxlan_ids";
-    return [{ ...tunnel, local: underlayAddress }, element(ids, id, id)];
+  const resources: Resource[] = [];
+  // Over IPv6, the kernel allows two tunnels with one id only if the plain one comes first.
+  if (acceptsPlain(network)) {
+    resources.push(
+      { ...tunnel, name: tunnelName(config, vxlanId), local: underlayAddress },
+      element(isIpv6(underlayAddress) ? "vxlan_ids6" : "vxlan_ids", id, id),
+    );
   }
-  if (publicKey === undefined) return [];
-  const device = wireGuardDevice(config, publicKey);
-  return [
-    device,
-    { ...tunnel, local: tunnelAddress(publicKey), via: device.name },
-    element("vxlan_ids6", id, id),
-  ];
+  if (usesWireGuard(network) && publicKey !== undefined) {
+    const device = wireGuardDevice(config, publicKey);
+    const name = encryptedTunnelName(network, config);
+    resources.push(
+      device,
+      { ...tunnel, name, local: tunnelAddress(publicKey), via: device.name },
+      element("vxlan_ids6", id, id),
+    );
+  }
+  return resources;
+}
+
+/** The kernel cannot rename a device that is up, so a second tunnel keeps its name. */
+function encryptedTunnelName(network: OverlayNetwork, config: HostConfig): string {
+  return tunnelName(config, network.vxlanId, network.encryptionStage !== undefined);
 }
 
 /** Where frames for a member go. */
@@ -45,23 +67,29 @@ interface Destination {
  */
 export function pathResources(
   { host, hostKey, mac }: Destination,
-  { vxlanId, encrypted = false }: OverlayNetwork,
+  network: OverlayNetwork,
   config: HostConfig,
 ): Resource[] {
-  const path = { kind: "path", device: tunnelName(config, vxlanId), mac } as const;
-  const address = canonical(host);
-  if (!encrypted) {
-    if (isIpv6(host) !== isIpv6(config.underlayAddress)) return [];
-    const peers = isIpv6(host) ? "peers6" : "peers";
-    return [{ ...path, host: address }, element(peers, `${address} . ${vxlanId}`)];
-  }
+  const { vxlanId } = network;
   const { publicKey } = config;
-  if (publicKey === undefined || hostKey === undefined || hostKey === publicKey) return [];
-  const device = wireGuardName(config, publicKey);
+  const address = canonical(host);
+  const resources: Resource[] = [];
+  if (acceptsPlain(network) && isIpv6(host) === isIpv6(config.underlayAddress)) {
+    if (!sendsEncrypted(network)) {
+      resources.push({ kind: "path", device: tunnelName(config, vxlanId), mac, host: address });
+    }
+    resources.push(element(isIpv6(host) ? "peers6" : "peers", `${address} . ${vxlanId}`));
+  }
+  if (!usesWireGuard(network)) return resources;
+  if (publicKey === undefined || hostKey === undefined || hostKey === publicKey) return resources;
+  const via = wireGuardName(config, publicKey);
   const inner = tunnelAddress(hostKey);
-  return [
-    { kind: "peer", device, publicKey: hostKey, endpoint: endpointOf(config, address) },
-    { ...path, host: inner, via: device },
-    element("peers6", `${inner} . ${vxlanId}`),
-  ];
+  const endpoint = endpointOf(config, address);
+  resources.push({ kind: "peer", device: via, publicKey: hostKey, endpoint });
+  if (sendsEncrypted(network)) {
+    const device = encryptedTunnelName(network, config);
+    resources.push({ kind: "path", device, mac, host: inner, via });
+  }
+  resources.push(element("peers6", `${inner} . ${vxlanId}`));
+  return resources;
 }

@@ -1,4 +1,5 @@
 import { ENCRYPTION_HEADER_BYTES, IPV6_MTU_MIN, VXLAN_OVER_IPV6_HEADER_BYTES } from "../limits.ts";
+import type { OverlayNetwork } from "../types.ts";
 import type { HostConfig } from "./config.ts";
 import { formatIpv6, isIpv6 } from "./ipv6.ts";
 import type { OfKind } from "./resource.ts";
@@ -12,6 +13,21 @@ import type { OfKind } from "./resource.ts";
 
 /** Prefix length of the addresses of WireGuard devices. */
 const PREFIX_LENGTH = 16;
+
+/** Whether the network has a tunnel through WireGuard, perhaps beside a plain one. */
+export function usesWireGuard({ encrypted = false, encryptionStage }: OverlayNetwork): boolean {
+  return encrypted || encryptionStage !== undefined;
+}
+
+/** Whether this host sends the network's frames through WireGuard. */
+export function sendsEncrypted(network: OverlayNetwork): boolean {
+  return usesWireGuard(network) && network.encryptionStage !== "accepting";
+}
+
+/** Whether the network has a plain tunnel. */
+export function acceptsPlain({ encrypted = false, encryptionStage }: OverlayNetwork): boolean {
+  return encryptionStage === undefined ? !encrypted : encryptionStage !== "done";
+}
 
 /** Whether the text is a WireGuard key: 32 bytes in base64. */
 export function isKey(text: string): boolean {

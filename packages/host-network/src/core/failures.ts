@@ -1,5 +1,6 @@
 import type { HostNetworkObstacle, OverlayNetwork } from "../types.ts";
 import type { HostConfig } from "./config.ts";
+import { sendsEncrypted } from "./encryption.ts";
 
 /** Commands for one member or virtual IP, and removals. The networks work without them. */
 const MINOR = /^(neigh |fdb |link del |addr del |addr add \S+\/32 )/;
@@ -21,12 +22,14 @@ export function obstaclesOf(
   networks: ReadonlyMap<string, OverlayNetwork>,
   { devicePrefix }: HostConfig,
 ): HostNetworkObstacle[] {
-  const device = new RegExp(`^(?:link|addr|/proc/sys)[^]*?[ /]${devicePrefix}x?-(\\d+)\\b`);
+  const device = new RegExp(`^(?:link|addr|/proc/sys)[^]*?[ /]${devicePrefix}([xy]?)-(\\d+)\\b`);
   const concerns = (failure: string): ((network: OverlayNetwork) => boolean) | undefined => {
-    if (failure.startsWith("WireGuard")) return ({ encrypted }) => encrypted === true;
+    if (failure.startsWith("WireGuard")) return sendsEncrypted;
     if (failure.startsWith("ip6tables")) return ({ ipv6Subnet }) => ipv6Subnet !== undefined;
-    const [, id] = device.exec(failure) ?? [];
-    return id === undefined ? undefined : ({ vxlanId }) => vxlanId === Number(id);
+    const [, kind, id] = device.exec(failure) ?? [];
+    if (id === undefined) return undefined;
+    // A network does not need its second tunnel until it sends through it.
+    return (network) => network.vxlanId === Number(id) && (kind !== "y" || sendsEncrypted(network));
   };
   // The first failure of a network is the cause of its others.
   const obstacles = new Map<string, HostNetworkObstacle>();

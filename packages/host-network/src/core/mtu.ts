@@ -1,11 +1,14 @@
 import { ENCRYPTION_HEADER_BYTES, IPV6_MTU_MIN, MTU_MIN } from "../limits.ts";
 import type { OverlayNetwork } from "../types.ts";
 import type { HostConfig } from "./config.ts";
+import { usesWireGuard } from "./encryption.ts";
 
 /** The MTU of a network on this host. */
 export function mtuOf(network: OverlayNetwork, config: HostConfig): number {
-  const { mtu = config.mtu, hostsMtu = Infinity, encrypted = false, ipv6Subnet } = network;
-  const limit = encrypted ? Math.min(hostsMtu, config.mtu) - ENCRYPTION_HEADER_BYTES : hostsMtu;
+  const { mtu = config.mtu, hostsMtu = Infinity, ipv6Subnet } = network;
+  const limit = usesWireGuard(network)
+    ? Math.min(hostsMtu, config.mtu) - ENCRYPTION_HEADER_BYTES
+    : hostsMtu;
   // Below the minimum, the hosts fragment the packets of the tunnel.
   return Math.max(Math.min(mtu, limit), ipv6Subnet === undefined ? MTU_MIN : IPV6_MTU_MIN);
 }

@@ -1,5 +1,12 @@
 import { isIpv6 } from "./ipv6.ts";
-import { differsInMtu, isDevice, type OfKind, type Resource, type TableSet } from "./resource.ts";
+import {
+  DAMAGED,
+  differsInMtu,
+  isDevice,
+  type OfKind,
+  type Resource,
+  type TableSet,
+} from "./resource.ts";
 import type { ResourceChange } from "./resource-set.ts";
 import type { Steps } from "./steps.ts";
 import { balancerRule, familyOf } from "./table.ts";
@@ -55,6 +62,8 @@ class PlanLines {
   readonly #addresses: string[] = [];
   readonly #neighbours: string[] = [];
   readonly #paths: string[] = [];
+  /** The {@link bridgeEntryOf} each path in `#paths`. */
+  readonly #bridgeEntries = new Set<string>();
   readonly #settings: [path: string, value: string][] = [];
   readonly #virtualIps: string[] = [];
   readonly #balancers: OfKind<"balancer">[] = [];
@@ -64,7 +73,7 @@ class PlanLines {
   readonly #oldTunnels: string[] = [];
   readonly #oldAddresses: string[] = [];
   readonly #oldNeighbours: string[] = [];
-  readonly #oldPaths: string[] = [];
+  readonly #oldPaths: OfKind<"path">[] = [];
   readonly #oldBalancers: string[] = [];
   readonly #oldElements = new Map<TableSet, string[]>();
 
@@ -108,6 +117,7 @@ class PlanLines {
         const { mac, device, host, via } = after;
         const target = via === undefined ? host : `${host} via ${via}`;
         this.#paths.push(`fdb replace ${mac} dev ${device} dst ${target} self master static`);
+        this.#bridgeEntries.add(bridgeEntryOf(after));
         return;
       }
       case "element":
@@ -151,7 +161,7 @@ class PlanLines {
         this.#oldNeighbours.push(`neigh del ${before.address} dev ${before.device}`);
         return;
       case "path":
-        this.#oldPaths.push(`fdb del ${before.mac} dev ${before.device} self master`);
+        this.#oldPaths.push(before);
         return;
       case "element":
         append(this.#oldElements, before.set, before.key);
@@ -176,9 +186,15 @@ class PlanLines {
       settings: this.#settings,
       table: this.#tableLines(table),
       virtualIps: this.#virtualIps,
-      oldPaths: this.#oldPaths,
+      oldPaths: this.#oldPaths.map((path) => this.#oldPathLine(path)),
       oldLinks: [this.#oldNeighbours, this.#oldTunnels, this.#oldBridges].flat(),
     };
+  }
+
+  /** The bridge's part of the entry may be missing, or have moved to the network's other tunnel. */
+  #oldPathLine(path: OfKind<"path">): string {
+    const isInBridge = path.host !== DAMAGED && !this.#bridgeEntries.has(bridgeEntryOf(path));
+    return `fdb del ${path.mac} dev ${path.device} self${isInBridge ? " master" : ""}`;
   }
 
   #putAddress({ address, device }: OfKind<"address">): void {
@@ -210,6 +226,11 @@ class PlanLines {
       ]),
     ];
   }
+}
+
+/** Identifies the entry of a bridge: its MAC address, and the VXLAN id in the tunnel's name. */
+function bridgeEntryOf({ mac, device }: OfKind<"path">): string {
+  return mac + device.slice(device.lastIndexOf("-"));
 }
 
 function append(sets: Map<TableSet, string[]>, set: TableSet, text: string): void {

@@ -1,6 +1,6 @@
 import type { HostConfig } from "./config.ts";
 import { BRIDGE_LINK_LOCAL } from "./derive-ipv6.ts";
-import type { Resource } from "./resource.ts";
+import { DAMAGED, type Resource } from "./resource.ts";
 import type { Steps } from "./steps.ts";
 
 /** A device in the output of `ip -d -j link show`. Fields that do not apply are absent. */
@@ -64,7 +64,7 @@ export interface LinkListings {
 /** Reads the resources on devices of this package from the kernel. */
 export function* readLinks(listings: LinkListings, config: HostConfig): Steps<Resource[]> {
   const isBridge = startsWith(`${config.devicePrefix}-`);
-  const isTunnel = startsWith(`${config.devicePrefix}x-`);
+  const isTunnel = startsWith(`${config.devicePrefix}x-`, `${config.devicePrefix}y-`);
   const resources: Resource[] = [];
   for (const link of parseLinks(listings.bridges)) {
     if (isBridge(link.ifname)) resources.push(bridge(link));
@@ -101,11 +101,8 @@ export function* readLinks(listings: LinkListings, config: HostConfig): Steps<Re
   return resources;
 }
 
-/** A value that no wanted resource has, so that the resource is replaced. */
-const DAMAGED = "damaged";
-
-function startsWith(prefix: string): (name: string | undefined) => boolean {
-  return (name) => name?.startsWith(prefix) === true;
+function startsWith(...prefixes: string[]): (name: string | undefined) => boolean {
+  return (name = "") => prefixes.some((prefix) => name.startsWith(prefix));
 }
 
 function bridge({ ifname = "", address = "", mtu = 0, flags = [] }: Link): Resource {

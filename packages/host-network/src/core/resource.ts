@@ -69,6 +69,9 @@ export type Resource =
   /** A chain that distributes connections evenly over its targets. */
   | { readonly kind: "balancer"; readonly chain: string; readonly targets: number };
 
+/** A value that no wanted resource has, so that the resource is replaced. */
+export const DAMAGED = "damaged";
+
 /** The resources of one kind. */
 export type OfKind<K extends Resource["kind"]> = Extract<Resource, { readonly kind: K }>;
 

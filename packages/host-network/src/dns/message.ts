@@ -20,6 +20,12 @@ const RESPONSE_CODES = { "server-failure": 2, "no-such-name": 3 };
 /** Largest UDP response without EDNS. */
 const DATAGRAM_BYTES_DEFAULT = 512;
 
+/** Encodes the reverse lookup of an IPv4 address. */
+export function encodeReverseQuery(id: number, address: string): Buffer {
+  const name = `${address.split(".").reverse().join(".")}.in-addr.arpa`;
+  return packet.encode({ type: "query", id, questions: [{ type: "PTR", name }] });
+}
+
 /** Decodes a query. `undefined` if it is malformed or unusual. */
 export function decodeQuery(bytes: Buffer): Query | undefined {
   try {

@@ -60,7 +60,7 @@ const silent: HostNetworkLogger = { info: () => undefined, warn: () => undefined
 
 /** Used on hosts that do not support overlay networks. */
 function createUnsupportedHostNetwork(capabilities: HostCapabilities): HostNetwork {
-  const refuse = (): Promise<void> => {
+  const refuse = (): Promise<never> => {
     const message = `this host does not support overlay networks: ${capabilities.reason ?? ""}`;
     return Promise.reject(new HostNetworkError("unsupported", message.trim()));
   };
@@ -74,6 +74,7 @@ function createUnsupportedHostNetwork(capabilities: HostCapabilities): HostNetwo
     bridgeOf: () => undefined,
     containerStarted: refuse,
     keepClientAddresses: refuse,
+    probeEncryption: refuse,
     hostLost: refuse,
     hostReturned: refuse,
     close: () => Promise.resolve(),

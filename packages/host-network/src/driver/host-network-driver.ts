@@ -38,6 +38,7 @@ import { Kernel } from "./kernel.ts";
 import { MemberMtus } from "./member-mtu.ts";
 import type { HostNetworkDependencies } from "./dependencies.ts";
 import { pinMember } from "./pin-member.ts";
+import { probeEncryption } from "./probe-encryption.ts";
 import { PublishedPorts } from "./published-ports.ts";
 import { Reconciler, incomplete } from "./reconciler.ts";
 import { redirectInside } from "./redirect.ts";
@@ -189,6 +190,11 @@ export class HostNetworkDriver implements HostNetwork {
     this.#mustBeOpen();
     for (const address of [member.address, target]) checkAddress("address", address);
     await redirectInside(this.#deps.system, member, target);
+  }
+
+  async probeEncryption(): Promise<readonly string[]> {
+    this.#mustBeOpen();
+    return probeEncryption(this.#model, this.#deps.config);
   }
 
   async hostLost(host: string): Promise<void> {

@@ -1,5 +1,6 @@
 import { compare, takeChanges } from "../core/compare.ts";
 import { isIsolated } from "../core/derive-isolation.ts";
+import { usesWireGuard } from "../core/encryption.ts";
 import { isIpv6 } from "../core/ipv6.ts";
 import { planOf } from "../core/plan.ts";
 import type { Link } from "../core/read-links.ts";
@@ -112,13 +113,14 @@ export class Reconciler {
    */
   prepareFor(network: OverlayNetwork): void {
     const { kernel, config } = this.#deps;
-    const { encrypted = false, ipv6Subnet } = network;
+    const { ipv6Subnet } = network;
     if (isIsolated(network, config) && !kernel.hasBridgeTable) {
       kernel.hasBridgeTable = true;
       this.#isStale = true;
     }
     const needsRouting = ipv6Subnet !== undefined && !this.#ipv6.isNeeded;
-    const needsTable = encrypted || ipv6Subnet !== undefined || isIpv6(config.underlayAddress);
+    const needsTable =
+      usesWireGuard(network) || ipv6Subnet !== undefined || isIpv6(config.underlayAddress);
     if (!needsRouting && (!needsTable || kernel.hasIpv6Table)) return;
     kernel.hasIpv6Table = true;
     this.#ipv6.isNeeded ||= needsRouting;

@@ -1,7 +1,7 @@
 import { startCapture } from "@waggle/test-hosts";
 import type { Capture } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import type { HostCapabilities, Member, NetworkState } from "../../src/index.ts";
+import type { EncryptionStage, HostCapabilities, Member, NetworkState } from "../../src/index.ts";
 import type { Lab } from "../support/lab.ts";
 import { createLab } from "../support/lab.ts";
 import type { RemoteProcess } from "../support/remote-calls.ts";
@@ -82,8 +82,6 @@ describe("a plain network 1 and an encrypted network 2", { tags }, () => {
 
   afterAll(async () => {
     await capture.stop();
-    // Lets wireguard-go remove its socket file.
-    await Promise.allSettled([1, 2].map((host) => lab.agents[host]!.call("close", false)));
     await lab.close();
   });
 
@@ -154,6 +152,40 @@ describe("a plain network 1 and an encrypted network 2", { tags }, () => {
     await deleteDevice(1);
     await lab.agents[1]!.call("compare");
     expect(await askEncrypted()).toEqual(["server to 10.20.2.11"]);
+  });
+
+  test("a plain network becomes encrypted host by host, and works at each step", async () => {
+    const enter = async (host: number, encryptionStage?: EncryptionStage): Promise<void> => {
+      const other = { ...lab.otherHosts(host, [1])[0]!, hostKey: keys[3 - host]! };
+      const first = lab.networkOn(host, 1, encryptionStage && { encryptionStage });
+      await lab.agents[host]!.call("apply", {
+        networks: { put: [first] },
+        members: { put: [other] },
+      });
+    };
+    const probe = (): Promise<unknown> => lab.agents[1]!.call("probeEncryption");
+    const connection = await client.call("open", "tcp", "10.20.1.12", 80);
+    const step = async (host: number, stage: EncryptionStage): Promise<void> => {
+      await enter(host, stage);
+      expect(await client.call("ask", connection)).toBe("server to 10.20.1.11");
+      await lab.agents[host]!.call("compare");
+      expect(await lab.agents[host]!.call("takeMessages")).toEqual([]);
+    };
+    for (const host of [1, 2]) await lab.agents[host]!.call("takeMessages");
+    await enter(2);
+    await step(1, "accepting");
+    await step(2, "accepting");
+    // The handshake of WireGuard passes this firewall.
+    const rule = "INPUT -p udp --dport 4789 -j DROP".split(" ");
+    await run(2, "ip6tables", "-A", ...rule);
+    await expect.poll(probe).toEqual([lab.hosts[1]!.address]);
+    await run(2, "ip6tables", "-D", ...rule);
+    await expect.poll(probe).toEqual([]);
+    for (const stage of ["sending", "done"] as const) {
+      for (const host of [1, 2]) await step(host, stage);
+    }
+    expect(await run(1, "ip", "-brief", "link")).not.toContain("wglx-4097");
+    for (const host of [1, 2]) await lab.agents[host]!.call("replaceAll", stateOf(host));
   });
 
   test("frames from a host that does not encrypt the network are dropped, also without the tables", async () => {

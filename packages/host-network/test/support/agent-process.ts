@@ -63,6 +63,7 @@ answerCalls({
   redirectInside: (member: MemberNamespace, target: string) =>
     network.redirectInside?.(member, target),
   pinMember: (member: MemberNamespace) => network.pinMember?.(member),
+  probeEncryption: () => network.probeEncryption(),
   hostLost: (host: string) => network.hostLost(host),
   hostReturned: (host: string) => network.hostReturned(host),
   problems: () => network.problems.map(({ message }) => message),

@@ -95,6 +95,16 @@ export async function offerPrograms(
   return offer(login, plan, install, session);
 }
 
+/** Installs the missing programs for encryption, if the user agrees. Resolves to whether it did. */
+export function offerWireGuard(
+  login: RemoteShell,
+  install: boolean | undefined,
+  session: Session,
+): Promise<boolean> {
+  const { facts } = login;
+  return offer(login, planInstallation(facts, missingForEncryption(facts)), install, session);
+}
+
 /** Installs the library that the official Node.js binaries need, if the user agrees. */
 export async function offerLibatomic(
   login: RemoteShell,

@@ -62,5 +62,5 @@ export function isUnspecified(address: string): boolean {
  * Whether `@waggle/host-network` created this network device. A user's `wglan` is not one of them.
  */
 export function isWaggleDevice(name: string): boolean {
-  return /^wgl[ex]?-/.test(name);
+  return /^wgl[exy]?-/.test(name);
 }

@@ -31,6 +31,9 @@ export class NetworkTables {
   /** The host's key for encrypted networks, both private and public. Empty before its first use. */
   wireGuardKey = "";
 
+  /** Addresses of hosts that encrypted packets of this one do not reach. */
+  plainOnlyHosts: readonly string[] = [];
+
   clear(): void {
     for (const table of [this.networks, this.members, this.services]) table.clear();
   }
@@ -102,6 +105,7 @@ export class NetworkTables {
       },
       containerStarted: done,
       keepClientAddresses: done,
+      probeEncryption: () => process.call(() => this.plainOnlyHosts),
       hostLost: (host) => process.call(() => void this.lostHosts.add(host)),
       hostReturned: (host) => process.call(() => void this.lostHosts.delete(host)),
       close: ({ keep }) => process.call(() => (keep ? undefined : this.clear())),

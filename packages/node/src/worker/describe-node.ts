@@ -1,6 +1,7 @@
 import type { NodeDescription, RoutePorts } from "@waggle/swarm-state";
 import {
   CLIENT_ADDRESS_LABEL,
+  ENCRYPTION_STAGES_FEATURE,
   UNREAD_FEATURES,
   VOLUME_LEASES_FEATURE,
 } from "@waggle/swarm-state/internal";
@@ -49,7 +50,7 @@ export function describeNode(
       wireGuardKey,
       features: [
         ...UNREAD_FEATURES.always,
-        ...(hasOverlay ? [CLIENT_ADDRESS_LABEL] : []),
+        ...(hasOverlay ? [CLIENT_ADDRESS_LABEL, ENCRYPTION_STAGES_FEATURE] : []),
         ...(hasOverlay && platform.hostNetwork.fences ? [VOLUME_LEASES_FEATURE] : []),
       ],
       ...(relayPort === undefined ? {} : { relay: { port: relayPort } }),

@@ -111,6 +111,7 @@ export async function startAgent(
   });
   options.relay.relay.subscribe(() => agent.refreshDescription());
   options.conditions.reportWith(() => agent.refreshDescription());
+  containerNetworks.reportWith(() => agent.refreshDescription());
   identity.subscribe((now, before) => {
     if (secretsOnDisk(options, now) === "none" && secretsOnDisk(options, before) !== "none") {
       void deleteStoredKey(options);

@@ -1,5 +1,6 @@
 import type { Node, NodeRole, Trust, View } from "@waggle/swarm-state";
 import { signingRoot } from "@waggle/swarm-state/internal";
+import { needsWireGuard } from "../rules/network-encryption.ts";
 import { securedCluster } from "./secured-cluster.ts";
 
 /**
@@ -45,7 +46,7 @@ export function trustOf(
     upgradeStage: authority.upgrade?.stage,
     swarmSize: roundedSwarmSize(view),
     dataPathPort: cluster.dataPathPort,
-    encryptNetworks: cluster.spec.encryptNetworks,
+    encryptNetworks: needsWireGuard(view) || undefined,
     role,
     isRaftMember: node.manager !== undefined,
     unlockKey: isManager ? keys.unlock : undefined,

@@ -10,6 +10,7 @@ import { artifactWrites } from "./artifacts/methods.ts";
 import { createArtifactReconciler } from "./artifacts/reconciler.ts";
 import type { BackupWrites } from "./backups/api.ts";
 import { backupWrites } from "./backups/methods.ts";
+import { createEncryptionReconciler } from "./encryption/reconciler.ts";
 import type { CertificateReads, CertificateWrites } from "./https/api.ts";
 import { certificateReads, certificateWrites } from "./https/methods.ts";
 import { createHttpsReconciler } from "./https/reconciler.ts";
@@ -116,6 +117,7 @@ const FEATURES = [
   { reconciler: createSpaceWatch },
   { reads: volumeHistories, writes: volumeRestores },
   { reads: routeReads },
+  { reconciler: createEncryptionReconciler },
   { writes: ingressWrites, reconciler: createIngressReconciler },
   {
     reads: certificateReads,

@@ -7,6 +7,7 @@ import type {
 } from "@waggle/swarm-state";
 import { deleteNode, revokeManagerKeys } from "../authority/node-key.ts";
 import { precondition, throwAsControlError } from "../errors.ts";
+import { requireEncryptionForJoin } from "../rules/network-encryption.ts";
 import { requireObject } from "../require.ts";
 
 /**
@@ -31,7 +32,7 @@ export interface JoinRequest {
 /**
  * Registers a machine that joins the swarm. Runs on the leader. The node's state is `unknown` until
  * its agent opens a session. A manager becomes a Raft member with {@link setManagerMembership}.
- * @throws ControlError `no-leader`, `unavailable`, `unknown-outcome`
+ * @throws ControlError `failed-precondition`, `no-leader`, `unavailable`, `unknown-outcome`
  */
 export async function addNode(
   store: SwarmStore,
@@ -45,6 +46,7 @@ export async function addNode(
   const id = options.newId();
   await store
     .update((tx) => {
+      requireEncryptionForJoin(tx);
       tx.create<Node>({
         kind: "node",
         id,

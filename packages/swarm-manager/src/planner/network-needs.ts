@@ -16,14 +16,21 @@ export function isEncryptedBySwarm({ encrypted, driver }: NetworkSpec): boolean 
   return encrypted === true && !("encrypted" in driver.options);
 }
 
+/** Whether the network is encrypted, or is being encrypted. */
+export function usesWireGuard(network: Network | undefined): boolean {
+  return network?.spec.encrypted === true || network?.encryptionStage !== undefined;
+}
+
 /** What a node needs for this network, besides support for networks in general. */
-export function networkNeeds({ spec, ipv6Subnet, overIpv6 = false }: Network): Capability[] {
+export function networkNeeds(network: Network): Capability[] {
+  const { spec, ipv6Subnet, overIpv6 = false } = network;
   const needs = [overIpv6 ? IPV6_ADDRESS : IPV4_ADDRESS];
-  if (spec.encrypted === true) {
+  if (usesWireGuard(network)) {
+    const isBySwarm = !("encrypted" in spec.driver.options);
     needs.push({
       // The tunnels of a node that has only a relay use TLS, which meets the swarm's setting.
       isOffered: (engine) =>
-        engine.wireGuardKey !== undefined || (isEncryptedBySwarm(spec) && !offersOverlay(engine)),
+        engine.wireGuardKey !== undefined || (isBySwarm && !offersOverlay(engine)),
       name: `WireGuard, which the encrypted network ${spec.name} needs: install wireguard-tools (and wireguard-go, if the kernel has no WireGuard), then restart the node`,
     });
   }

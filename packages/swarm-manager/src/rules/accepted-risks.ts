@@ -10,6 +10,7 @@ const RISK_CODES = [
   "no-backup",
   "no-alerts",
   "unfinished-update",
+  "plain-networks",
   "no-standby",
   "manual-failover",
   "failover-not-armed",

@@ -1,7 +1,10 @@
 import { defaultTaskSpec } from "@waggle/swarm-state";
 import type { NetworkSpec, Node, NodeDescription, ObjectDraft } from "@waggle/swarm-state";
+import { ENCRYPTION_STAGES_FEATURE } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { AssignmentSource } from "../../src/dispatcher/assignments.ts";
+import { createEncryptionReconciler } from "../../src/features/encryption/reconciler.ts";
+import { addNode } from "../../src/membership/joining.ts";
 import { isLive } from "../../src/planner/task-predicates.ts";
 import { change } from "../support/open-store.ts";
 import { idOf, serviceSpec } from "../support/samples.ts";
@@ -106,6 +109,43 @@ test("a swarm does not encrypt its networks while a node would lose them", async
   const { swarm } = await setup({}, engineNode("old"), nodeWith("new", { wireGuardKey: KEY }));
   await expect(encryptSwarm(swarm)).rejects.toThrow("These nodes have no WireGuard");
   expect(swarm.store.view().byName("network", "front")?.spec.encrypted).toBeUndefined();
+});
+
+test("a swarm does not encrypt its networks while a node of an earlier release would stall that", async () => {
+  const { swarm } = await setup({}, nodeWith("old", { wireGuardKey: KEY }));
+  await expect(encryptSwarm(swarm)).rejects.toThrow("Some nodes run an earlier release");
+});
+
+test("the only node works without WireGuard, and no other joins until it has got that", async () => {
+  const swarm = new AddressSwarm(1);
+  const { store } = swarm;
+  await swarm.initialise();
+  const describeWith = (engine: Partial<NodeDescription["engine"]>) => {
+    const { description } = nodeWith("m1", { features: [ENCRYPTION_STAGES_FEATURE], ...engine });
+    return store.update((tx) => tx.update({ ...tx.get("node", idOf("m1"))!, description }));
+  };
+  const request = {
+    role: "worker",
+    availability: "active",
+    hostname: "b",
+    address: "b:1",
+  } as const;
+  const join = () => addNode(store, request, { newId: () => idOf("n2") });
+  await describeWith({});
+  await encryptSwarm(swarm);
+  const { id, spec } = await swarm.api.createNetwork({
+    spec: smallNetwork("front", "10.0.1.0/24"),
+  });
+  expect(spec.encrypted).toBeUndefined();
+  await expect(join()).rejects.toThrow("its only node has no WireGuard");
+
+  await describeWith({ wireGuardKey: KEY });
+  const reconciler = createEncryptionReconciler({ store });
+  for (const stage of ["accepting", "sending", "done"]) {
+    await reconciler.reconcile("networks", new AbortController().signal);
+    expect(store.view().get("network", id)?.encryptionStage).toBe(stage);
+  }
+  await join();
 });
 
 test("a swarm that encrypts its networks runs processes on a node that has only a relay", async () => {

@@ -2,7 +2,6 @@ import type { Finding } from "@waggle/node/internal";
 import type { Command } from "commander";
 import type { Client } from "@waggle/client";
 import { isUserContext, mapLimited } from "@waggle/client/internal";
-import { checkEncryption } from "../../doctor/check-encryption.ts";
 import { printFindings, type ReportOptions } from "../../doctor/machine/report.ts";
 import type { CliIo } from "../../io/cli-io.ts";
 import { formatOption } from "../../io/output.ts";
@@ -85,7 +84,7 @@ export function addDoctorCommands(program: CliCommand, io: CliIo): void {
   network.clientAction(async (client, first?: string, second?: string) => {
     const options = network.optsWithGlobals<ReportOptions>();
     const paths = await checkSwarmNetwork(client, first, second);
-    printFindings([...paths, ...(await checkEncryption(client))], options, io);
+    printFindings(paths, options, io);
   });
 }
 

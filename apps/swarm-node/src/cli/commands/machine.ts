@@ -66,7 +66,11 @@ export function addMachineCommands(program: CliCommand, io: CliIo): void {
       "-f, --force",
       "update even if an application cluster is missing a member, or an embedded node reports an old version",
     )
-    .option("--install", "install a library that Node.js needs, if it is missing (default: ask)")
+    .option("--install", "install WireGuard and a library for Node.js, if needed (default: ask)")
+    .option(
+      "--no-encrypt",
+      "keep the plain networks of a swarm from an earlier release (default: encrypt them)",
+    )
     .option(
       "--parallelism <number>",
       "number of workers to update at once; 0: all. Managers are updated one at a time (default: 1)",

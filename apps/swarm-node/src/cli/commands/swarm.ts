@@ -264,7 +264,7 @@ function addUpdateCommand(program: CliCommand, io: CliIo): void {
       "--no-pin-volumes",
       "pin only the volumes of services with that label (the initial setting); existing pins are kept",
     )
-    .option("--encrypt-networks", `${ENCRYPT_HELP}; running tasks continue`)
+    .option("--encrypt-networks", `${ENCRYPT_HELP}; traffic continues meanwhile`)
     .option(
       "--no-encrypt-networks",
       "encrypt only new networks with the option encrypted; existing networks stay encrypted",
@@ -286,14 +286,16 @@ function addUpdateCommand(program: CliCommand, io: CliIo): void {
           "error: use --down-after or --restart-wait, or --pin-volumes or --no-pin-volumes, or --encrypt-networks or --no-encrypt-networks, or --expect-backup",
         );
       }
-      await withClient(command, io, async ({ swarm }) => {
-        await swarm.update((spec) => ({
+      await withClient(command, io, async (client) => {
+        await client.swarm.update((spec) => ({
           ...spec,
           ...nodeTimeoutsSpec(options),
           PinVolumes,
           EncryptNetworks,
           ExpectBackup,
         }));
+        if (EncryptNetworks === true)
+          await (await import("@waggle/machines")).awaitEncryption(client);
       });
       io.out("Swarm updated.\n");
     });

@@ -1,20 +1,15 @@
-import { createClient } from "@waggle/client";
 import { managerCountWarning } from "@waggle/client/internal";
-import { type Finding, isMissingProgram, isRoot } from "@waggle/node/internal";
+import { type Finding, isRoot } from "@waggle/node/internal";
 import {
   CLOCK_DIFFERENCE_MS_MAX,
-  DOCTOR_ANSWER_MS,
   DEFAULT_PORT,
   type ManagerProbe,
   probeManager,
   parseAddressOption,
-  runProgram,
   systemNetwork,
 } from "@waggle/node/internal/maintenance";
 import { formatAddress } from "@waggle/transport";
-import { messageOf } from "../../errors.ts";
 import { DOCTOR_MANAGERS_MAX } from "../../limits.ts";
-import { checkEncryption } from "../check-encryption.ts";
 import { checkAddress, checkAddressIsKnown } from "./address.ts";
 import { checkCertificates } from "./certificates.ts";
 import { checkEngineView } from "./confined-engine.ts";
@@ -24,6 +19,7 @@ import { reportOn } from "./report.ts";
 import { checkDockerSwarm, checkEngine, checkPrograms, type EngineChoice } from "./software.ts";
 import { readLocalNodeFacts, type LocalNodeFacts } from "./local-node-facts.ts";
 import { checkVersions } from "./versions.ts";
+import { checkWireGuard } from "./wireguard.ts";
 
 /** Difference from a manager's clock from which `doctor` warns. */
 const DOCTOR_CLOCK_WARNING_MS = 1_000;
@@ -73,7 +69,9 @@ export async function checkMachine(options: MachineOptions): Promise<readonly Fi
     ...names,
     ...(process.platform === "linux" && isRoot() ? await checkPrograms() : []),
     ...mtu,
-    ...(await checkSwarmEncryption(subject, options.socketPath)),
+    ...(subject.identity?.trust?.encryptNetworks === true && isRoot()
+      ? await checkWireGuard()
+      : []),
     checkClock(probes),
     ...(await checkOwnCertificates(subject, probes)),
     // Measure the disk after the concurrent checks have finished, so that they do not slow it down.
@@ -82,36 +80,6 @@ export async function checkMachine(options: MachineOptions): Promise<readonly Fi
     ...(engine.level === "ok" ? await checkEngineView(engineSocket, options.dataDirectory) : []),
     ...dockerSwarm,
   ];
-}
-
-/** Checks network encryption. Only a manager knows the networks of the swarm. */
-async function checkSwarmEncryption(
-  { running, identity }: LocalNodeFacts,
-  socketPath: string,
-): Promise<Finding[]> {
-  if (identity?.trust?.encryptNetworks === true) return isRoot() ? checkWireGuard() : [];
-  if (running?.swarm.Cluster === undefined) return [];
-  const client = createClient({ socketPath, timeoutMs: DOCTOR_ANSWER_MS });
-  return checkEncryption(client)
-    .catch((error: unknown) => [unreadable("the networks of the swarm", error)])
-    .finally(() => client.close());
-}
-
-function checkWireGuard(): Promise<Finding[]> {
-  const message = "the swarm encrypts its networks, and the program wg is missing";
-  const fix = "apt-get install wireguard-tools && systemctl restart swarm-node";
-  return runProgram("wg", ["--version"]).then(
-    () => [],
-    (error: unknown) => [
-      isMissingProgram(error)
-        ? reportOn("encryption").fault(message, fix)
-        : unreadable("the version of wg", error),
-    ],
-  );
-}
-
-function unreadable(what: string, error: unknown): Finding {
-  return reportOn("encryption").warning(`${what} could not be read (${messageOf(error)})`);
 }
 
 /** Checks the number of managers, which only managers report. */

@@ -242,7 +242,7 @@ describe("containers of `docker run` in the swarm's networks", { tags }, () => {
       [manager, "new"],
     ] as const) {
       await until(`the MTU of ${container}`, async () => {
-        return (await docker(machine, "exec", container, "ip", "link")).includes("mtu 1350");
+        return (await docker(machine, "exec", container, "ip", "link")).includes("mtu 1270");
       });
     }
     await docker(manager, "exec", task, "sh", "-c", "head -c 300000 /dev/zero >/tmp/large");

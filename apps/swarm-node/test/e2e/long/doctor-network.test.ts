@@ -82,6 +82,8 @@ describe("doctor network", { tags }, () => {
     nodes = hosts.all.map((host) => nodeOn(host));
     await Promise.all(nodes.map((node) => node.start()));
     await formSwarm(nodes.slice(0, 1), nodes.slice(1));
+    // The doctor must understand both kinds of networks.
+    await nodes[0]!.client.swarm.update((spec) => ({ ...spec, EncryptNetworks: false }));
     const { directory } = hosts.get("h1");
     const docker = createDocker({ directory, socketPath: nodes[0]!.socketPath });
     const run = (line: string): Promise<string> => docker.run(...line.split(" "));
@@ -213,7 +215,7 @@ describe("doctor network", { tags }, () => {
     );
   });
 
-  test("checks a node behind NAT, and warns until the swarm encrypts its networks", async () => {
+  test("checks a node behind NAT, also while the swarm encrypts its networks", async () => {
     const [manager, host, outside] = [hosts.get("h1"), hosts.get("h2"), "203.0.113.2"];
     // The manager's host translates, so h2 cannot reach its own public address.
     const translate = (exception: string): Promise<string> =>
@@ -230,13 +232,12 @@ describe("doctor network", { tags }, () => {
     await nodes[1]!.stop();
     nodes[1] = nodeOn(host, [], [`--advertise-addr=${outside}`]);
     await nodes[1].start();
-    const warning = "warning encryption encryption";
-    await untilProblems(["h1", "h2"], ["fault h2 -> h1 source-address", warning]);
+    await untilProblems(["h1", "h2"], ["fault h2 -> h1 source-address"]);
 
     await translate("");
-    await untilProblems(["h1", "h2"], [warning]);
+    await untilProblems(["h1", "h2"], []);
 
-    await nodes[0]!.client.swarm.update((spec) => ({ ...spec, EncryptNetworks: true }));
+    await swarmNode(nodes[0]!, "update", "--encrypt-networks");
     await setFirewall("h2", 'iifname "eth0" udp dport 4789 drop;');
     await untilProblems(["h1", "h2"], []);
     expect(await swarmNode(nodes[0]!, "doctor", "network", "h1", "h2")).toMatch(

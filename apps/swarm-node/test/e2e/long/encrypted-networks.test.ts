@@ -68,6 +68,7 @@ describe("encrypted networks, where h3 has no WireGuard", { tags }, () => {
     );
     await Promise.all(nodes.map((node) => node.start()));
     await formSwarm(nodes.slice(0, 1), nodes.slice(1));
+    await nodes[0]!.client.swarm.update((spec) => ({ ...spec, EncryptNetworks: false }));
     docker = createDocker({ directory: hosts[0]!.directory, socketPath: nodes[0]!.socketPath });
     await docker.run(..."network create -d overlay --ingress --opt encrypted ingress".split(" "));
     const file = join(hosts[0]!.directory, "stack.yml");
@@ -141,7 +142,7 @@ describe("encrypted networks, where h3 has no WireGuard", { tags }, () => {
     expect(await peersOf(hosts[1]!)).toEqual(before);
   });
 
-  test("a host that has lost everything gets a new key, and its networks again", async () => {
+  test("a host keeps its key over a reboot, and gets its networks again", async () => {
     const host = hosts[1]!;
     const before = await peersOf(hosts[0]!);
     await kill(nodes[1]!);
@@ -153,9 +154,7 @@ describe("encrypted networks, where h3 has no WireGuard", { tags }, () => {
     await host.reconnect();
     await nodes[1]!.start();
     await untilAnswered("private/after-a-reboot");
-    const after = await peersOf(hosts[0]!);
-    expect(after).toHaveLength(1);
-    expect(after).not.toEqual(before);
+    expect(await peersOf(hosts[0]!)).toEqual(before);
   });
 
   test("a removed node is no peer any more, and removes its device", async () => {

@@ -233,13 +233,13 @@ describe("networks that adapt to their hosts", { tags }, () => {
             .join() === mtus
         );
       });
-    await untilMtus("1450,1450,1450");
+    await untilMtus("1370,1370,1370");
     const kept = `http://${first.address}/kept/db:3000/large`;
     expect(await get(second, kept)).toBe(`${LARGE} false`);
     await join(2);
     await createService("--name", "far", "--network", "back", ...on(small));
     // The new node is not in `front`.
-    await untilMtus("1250,1250,1450");
+    await untilMtus("1170,1170,1370");
     const web = `http://${small.address}`;
     await untilAnswer(small, `${web}/get/far:3000/get/web:3000/large`, String(LARGE).length);
     await untilAnswer(small, `${web}/get/far:3000/large`, LARGE);
@@ -247,7 +247,7 @@ describe("networks that adapt to their hosts", { tags }, () => {
     await untilAnswer(second, kept, `${LARGE} true`);
 
     await docker.run("service", "rm", "far");
-    await untilMtus("1250,1450,1450");
+    await untilMtus("1170,1370,1370");
     await untilAnswer(small, `${web}/udp/db`, 1400);
   });
 });

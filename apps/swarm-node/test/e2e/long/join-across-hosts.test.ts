@@ -66,14 +66,15 @@ describe("joining across hosts", { tags: ["hosts"] }, () => {
     expect((await manager.client.info()).Swarm.Nodes).toBe(before);
   });
 
-  test("init at a public address warns, unless the swarm encrypts its networks", async () => {
+  test("a new swarm encrypts its networks, unless the user turns that off", async () => {
     const { client, socketPath } = await startNode(hosts.get("h2"), "0.0.0.0:2395");
     const [command, ...program] = swarmNodeProgram();
     const line = [...program, `--socket=${socketPath}`, "init", "--advertise-addr=203.0.113.2"];
-    expect((await startCommand(command, line).result).stderr).toContain("--encrypt-networks");
-    await client.swarm.leave({ force: true });
-    const result = await startCommand(command, [...line, "--encrypt-networks"]).result;
-    expect(result).toMatchObject({ code: 0, stderr: "" });
+    expect(await startCommand(command, line).result).toMatchObject({ code: 0, stderr: "" });
     expect((await client.swarm.inspect()).Spec.EncryptNetworks).toBe(true);
+    await client.swarm.leave({ force: true });
+    const result = await startCommand(command, [...line, "--no-encrypt-networks"]).result;
+    expect(result).toMatchObject({ code: 0, stderr: "" });
+    expect((await client.swarm.inspect()).Spec.EncryptNetworks).toBe(false);
   });
 });

@@ -27,7 +27,7 @@ export async function checkPath(
     nodes.find((each) => each !== node);
   const networks = [...view.list("network")];
   const vxlanPort = clusterOf(view)?.dataPathPort ?? VXLAN_PORT_DEFAULT;
-  const encryptsAll = clusterOf(view)?.spec.encryptNetworks === true;
+  const encryptsAll = clusterOf(view)?.spec.encryptNetworks === true && view.count("node") > 1;
   const findings = await Promise.all([
     ...nodes.map((node) =>
       checkNode(node, { networks, encryptsAll }, peerOf(node)?.address.host).catch(

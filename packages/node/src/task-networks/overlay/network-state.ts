@@ -70,6 +70,8 @@ export interface NetworkTranslator {
   /** Converts an incremental update into a change. */
   toChange(update: Omit<NetworkUpdate, "complete">): NetworkChange;
   network(id: string): Network | undefined;
+  /** The networks in which this node has an address. */
+  ownNetworks(): Network[];
   /**
    * Sets the DNS servers of this node's attachment at this address. Returns the change, if it is
    * one.
@@ -122,6 +124,7 @@ export function createNetworkTranslator({
 
   return {
     network: (id) => networks.get(id),
+    ownNetworks: () => [...ownAddresses.keys()].flatMap((id) => networks.get(id) ?? []),
     withResolvers: (address, servers) => {
       const member = attachments.setResolvers(address, servers);
       return member && { members: { put: toMembers([member], ownNodeId) } };
@@ -171,7 +174,7 @@ interface OwnSettings {
 }
 
 function toNetwork(
-  { id, vxlanId, subnet, ipv6Subnet, spec }: Network,
+  { id, vxlanId, subnet, ipv6Subnet, spec, encryptionStage }: Network,
   { address, mtu, hostsMtu, isolates }: OwnSettings,
 ): OverlayNetwork {
   const wanted = Number(spec.driver.options[MTU_OPTION] ?? mtu);
@@ -188,6 +191,7 @@ function toNetwork(
     ...(!Number.isNaN(wanted) && { mtu: wanted }),
     ...(hostsMtu !== undefined && { hostsMtu }),
     ...(spec.encrypted === true && { encrypted: true }),
+    ...(encryptionStage !== undefined && { encryptionStage }),
     ...(ipv6Subnet !== undefined && { ipv6Subnet }),
   };
 }

@@ -22,6 +22,7 @@ import {
 import { NetworkMetrics } from "../network-metrics.ts";
 import type { MetricFamily } from "../../base/metrics-registry.ts";
 import { ChangeQueue } from "./change-queue.ts";
+import { EncryptionProgress } from "./encryption-progress.ts";
 import { networkConditions } from "./network-conditions.ts";
 import { createNetworkTranslator } from "./network-state.ts";
 import { setMarker } from "./overlay-marker.ts";
@@ -66,6 +67,11 @@ export interface NetworkDiagnosis {
   readonly portProblems: string[];
 }
 
+type HostDescription = Pick<
+  NodeDescription,
+  "overlayMtu" | "hostRoutes" | "ipv6HostRoutes" | "encryptionStage"
+>;
+
 /** The swarm's overlay networks on this node. */
 export interface NodeNetworks extends TaskNetworks {
   /** Network drivers that this node supports, for its description. */
@@ -87,7 +93,9 @@ export interface NodeNetworks extends TaskNetworks {
    */
   useResolvers(address: NetworkAddress, servers: readonly string[]): Promise<void>;
   /** What the managers must know of this machine's own networks. */
-  describeHost(): Pick<NodeDescription, "overlayMtu" | "hostRoutes" | "ipv6HostRoutes">;
+  describeHost(): HostDescription;
+  /** Sets the callback for a new `encryptionStage` in that description. */
+  reportWith(report: () => void): void;
   diagnose(): NetworkDiagnosis;
   readonly metrics?: readonly MetricFamily[];
   /** Applies an update from the managers. */
@@ -113,6 +121,8 @@ export class HostNodeNetworks implements NodeNetworks {
   readonly #changes: ChangeQueue;
   readonly #metrics: NetworkMetrics;
   readonly #report: (conditions: readonly NodeCondition[]) => void;
+  readonly #encryption: EncryptionProgress;
+  #onNewStage: (() => void) | undefined;
   #conditions: readonly NodeCondition[] = [];
   /** The public key that other nodes expect of this one. */
   #announcedKey: string | undefined;
@@ -136,6 +146,12 @@ export class HostNodeNetworks implements NodeNetworks {
       this.#metrics.failures += 1;
       logger.warn("network change not applied yet; it is retried", { error: messageOf(error) });
     });
+    this.#encryption = new EncryptionProgress({
+      ...options,
+      host,
+      applied: () => this.#changes.applied,
+      onChange: () => this.#onNewStage?.(),
+    });
     this.#report = (list) => {
       this.#conditions = list;
       conditions.set("networks", list);
@@ -157,6 +173,13 @@ export class HostNodeNetworks implements NodeNetworks {
     if (own?.kind === "member") this.#announcedKey = own.hostKey;
     if (update.complete) this.#changes.replaceAll(this.#translator.toState(update.changed));
     else this.#changes.apply(this.#translator.toChange(update));
+    if (
+      update.complete ||
+      own !== undefined ||
+      update.changed.some(({ kind }) => kind === "network")
+    ) {
+      this.#encryption.follow(this.#translator.ownNetworks());
+    }
   }
 
   applied(): Promise<void> {
@@ -198,12 +221,17 @@ export class HostNodeNetworks implements NodeNetworks {
     await this.#untilApplied();
   }
 
-  describeHost(): Pick<NodeDescription, "overlayMtu" | "hostRoutes" | "ipv6HostRoutes"> {
+  describeHost(): HostDescription {
     const { address, localAddress = address, platform, logger } = this.#options;
     const { mtu } = this.#host.capabilities;
     const mtuMax = localAddress === address ? Infinity : NAT_NETWORK_MTU_MAX;
     const routes = this.#routes.read(platform.hostNetwork, logger);
-    return { overlayMtu: mtu && Math.min(mtu, mtuMax), ...routes };
+    const encryptionStage = this.#encryption.confirmed;
+    return { overlayMtu: mtu && Math.min(mtu, mtuMax), ...routes, encryptionStage };
+  }
+
+  reportWith(report: () => void): void {
+    this.#onNewStage = report;
   }
 
   diagnose(): NetworkDiagnosis {
@@ -280,6 +308,7 @@ export class HostNodeNetworks implements NodeNetworks {
   }
 
   async close(options: { readonly keep: boolean }): Promise<void> {
+    this.#encryption.stop();
     await this.#host.close(options).finally(() => this.#report([]));
     if (!options.keep) await setMarker(this.#options, false);
   }

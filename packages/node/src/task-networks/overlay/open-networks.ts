@@ -124,6 +124,7 @@ const withoutNetworks: Omit<NodeNetworks, "diagnose"> = {
   containerStarted: () => Promise.resolve(),
   useResolvers: () => Promise.resolve(),
   describeHost: () => ({}),
+  reportWith: () => undefined,
   join: (task) =>
     task.addresses === undefined
       ? Promise.resolve([])

@@ -19,7 +19,7 @@ import { requireSpecSeen } from "../../require.ts";
 import type { CoreReads, CoreWrites } from "../api.ts";
 import type { ControlContext, ReadMethods, WriteMethods } from "../method.ts";
 import { validateCluster } from "../validate/cluster.ts";
-import { encryptAllNetworks } from "./network-encryption.ts";
+import { beginEncryption, whyNotEncrypt } from "../../rules/network-encryption.ts";
 
 type ClusterUpdate = Parameters<CoreWrites["updateCluster"]>[0];
 
@@ -93,7 +93,9 @@ function update(tx: Transaction, request: ClusterUpdate, context: ControlContext
     manager: rotate.managerToken || isCompromised ? context.newId() : manager,
   };
   if (spec.encryptNetworks === true && cluster.spec.encryptNetworks !== true) {
-    encryptAllNetworks(tx);
+    const obstacle = whyNotEncrypt(tx);
+    if (obstacle !== undefined) throw precondition(obstacle);
+    beginEncryption(tx);
   }
   tx.update({ ...cluster, spec, joinSecrets });
 }

@@ -20,7 +20,7 @@ import { VXLAN_ID_MAX, VXLAN_ID_MIN } from "../limits.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
 import { validateNetwork } from "../validate/network.ts";
 import { refuseAttached } from "./attachment.ts";
-import { withSwarmEncryption } from "./network-encryption.ts";
+import { withSwarmEncryption } from "../../rules/network-encryption.ts";
 import { ipv6Fields } from "./network-ipv6.ts";
 import { subnetFor, subnetWarnings } from "./network-subnet.ts";
 import { byId, type Candidates } from "./read-list.ts";
@@ -148,7 +148,7 @@ export function draftNetwork(
   return {
     kind: "network",
     id,
-    spec: withSwarmEncryption(view, spec),
+    ...withSwarmEncryption(view, spec),
     vxlanId: allocateVxlanId(view, id),
     subnet: formatSubnet(subnet),
     engineRange: formatSubnet({ ...engineRange, size: engineSize }),

@@ -24,6 +24,7 @@ import {
 } from "@waggle/swarm-state/internal";
 import { isDnsName } from "../../addressing/dns-name.ts";
 import { hostOf } from "../../addressing/host-port.ts";
+import { usesWireGuard } from "../../planner/network-needs.ts";
 import { composeNameOf, namesOfOnlyReplica } from "./compose-names.ts";
 import { relayNetworksOfNode } from "./relay-networks.ts";
 import { siblingFieldsOf } from "./siblings.ts";
@@ -164,7 +165,7 @@ function hostKeyOf(
 ): Pick<NetworkMember, "hostKey"> {
   const hostKey = description?.engine.wireGuardKey;
   const isEncrypted = ({ networkId }: NetworkAddress): boolean =>
-    view.get("network", networkId)?.spec.encrypted === true;
+    usesWireGuard(view.get("network", networkId));
   return hostKey !== undefined && addresses.some(isEncrypted) ? { hostKey } : {};
 }
 

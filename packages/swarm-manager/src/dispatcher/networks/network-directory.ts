@@ -9,6 +9,7 @@ import type {
 } from "@waggle/swarm-state";
 import { dependencyKey, type NetworkItem } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../internal/deep-equal.ts";
+import { usesWireGuard } from "../../planner/network-needs.ts";
 import { describeSite, hostsOfChange, routedHosts } from "../../rules/routes/sites.ts";
 import { NETWORK_CONTENTS_KEPT_MAX } from "../limits.ts";
 import { moreUrgent, type Urgency } from "../urgency.ts";
@@ -200,8 +201,9 @@ export class NetworkDirectory {
   }
 
   /** The members of a network get the keys of their nodes when it becomes encrypted. */
-  #refreshMembers({ id, spec }: Network): void {
-    if (spec.encrypted !== true || !this.#feeds.has(id)) return;
+  #refreshMembers(network: Network): void {
+    const { id } = network;
+    if (!usesWireGuard(network) || !this.#feeds.has(id)) return;
     for (const task of this.#view().listBy("task", "network", id)) this.#refresh(task);
     for (const node of this.#view().listBy("node", "network", id)) {
       this.#refresh(node);

@@ -4,6 +4,7 @@ import { ALERTS_ID, clusterOf } from "@waggle/swarm-state/internal";
 import { isAvailable } from "../../planner/task-predicates.ts";
 import { isRiskAccepted } from "../../rules/accepted-risks.ts";
 import { abbreviateList, nodeArgument, nodeNames, pluralize } from "../../rules/format.ts";
+import { awaitedNodes, networksAt, plainNetworks } from "../../rules/network-encryption.ts";
 import { offsiteOf } from "../../rules/offsite.ts";
 import { quorumOf, SAFE_MANAGERS } from "../../rules/quorum.ts";
 import type { LocalData } from "./data.ts";
@@ -23,6 +24,7 @@ export function findSwarmRisks(
   const risks = [
     quorumRisk(view, data),
     backupRisk(view),
+    encryptionRisk(view),
     // As elsewhere, only administrators see the settings of alerts.
     ...(scope.role === "admin" ? [alertRisk(view), updateRisk(context)] : []),
   ];
@@ -97,6 +99,26 @@ function backupRisk(view: View): SwarmRisk | undefined {
     code: "no-backup",
     text: "The swarm makes no regular backups, and expects none.",
     advice: `Run ${set}. If your own job makes them: \`swarm-node update --expect-backup 24h\`.`,
+  };
+}
+
+/** A swarm whose user has turned encryption off has no such risk. */
+function encryptionRisk(view: View): SwarmRisk | undefined {
+  const code = "plain-networks";
+  const setting = clusterOf(view)?.spec.encryptNetworks;
+  if (setting === false || view.countBy("node", "mode", "overlay") < 2) return undefined;
+  const text = "The traffic of tasks between nodes is not encrypted";
+  if (plainNetworks(view).length > 0) {
+    const advice =
+      "Run `swarm-node machine update`, or `swarm-node update --encrypt-networks`. To keep plain text: `swarm-node update --no-encrypt-networks`.";
+    return { code, text: `${text}.`, advice };
+  }
+  const awaited = awaitedNodes(view, networksAt(view, "accepting"));
+  if (awaited.length === 0) return undefined;
+  return {
+    code,
+    text: `${text} yet. The encryption waits for ${nodeNames(view, awaited)}.`,
+    advice: "Run `swarm-node doctor network`.",
   };
 }
 

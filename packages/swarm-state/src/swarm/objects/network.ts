@@ -35,6 +35,25 @@ export interface NetworkSpec extends Annotations {
 }
 
 /**
+ * How far a plain network is in being encrypted. No node gets a stage before all have the last.
+ *
+ * - `accepting`: nodes send plain frames, and accept both kinds.
+ * - `sending`: they send encrypted frames, and accept both kinds. The spec has `encrypted`.
+ * - `done`: they accept only encrypted frames.
+ */
+export type EncryptionStage = "accepting" | "sending" | "done";
+
+/** Schema of {@link EncryptionStage}. */
+export const encryptionStageSchema: Schema<EncryptionStage> = oneOf([
+  "accepting",
+  "sending",
+  "done",
+]);
+
+/** The feature of nodes that know {@link Network.encryptionStage}. */
+export const ENCRYPTION_STAGES_FEATURE = "encryption-stages/1";
+
+/**
  * An overlay network. After its creation, only `ClusterSpec.encryptNetworks` and its retirement
  * change it.
  */
@@ -59,6 +78,8 @@ export interface Network extends ObjectMeta {
    * Whether a larger ingress network has replaced this one. It is removed with its last task.
    */
   readonly isRetired?: boolean | undefined;
+  /** Absent unless the swarm has begun to encrypt it after its creation. */
+  readonly encryptionStage?: EncryptionStage | undefined;
 }
 
 /** Schema of {@link NetworkSpec}. */
@@ -92,4 +113,5 @@ export const networkSchema: Schema<Network> = record<Network>({
   ipv6Subnet: optional(shortText),
   overIpv6: optional(flag),
   isRetired: optional(flag),
+  encryptionStage: optional(encryptionStageSchema, { since: 22 }),
 });

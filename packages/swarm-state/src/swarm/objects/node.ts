@@ -19,6 +19,7 @@ import {
 import { type GenericResource, genericResources } from "./generic-resource.ts";
 import { annotationFields, type Annotations, metaFields, type ObjectMeta } from "./meta.ts";
 import { type NetworkAddress, networkAddressSchema } from "./network-address.ts";
+import { type EncryptionStage, encryptionStageSchema } from "./network.ts";
 import { type NodeCondition, nodeConditionsSchema } from "./node-condition.ts";
 import { type NodeVolumes, nodeVolumesSchema } from "./node-volumes.ts";
 
@@ -147,6 +148,8 @@ export interface NodeDescription {
    * Largest MTU of a plain overlay network that the node's interface can carry. Absent: unknown.
    */
   readonly overlayMtu?: number | undefined;
+  /** While its networks are being encrypted: the stage that works on this node. */
+  readonly encryptionStage?: EncryptionStage | undefined;
   /**
    * The host's IPv4 routes, which new networks must not shadow. Reported only by nodes with overlay
    * networks.
@@ -298,6 +301,7 @@ export const nodeDescriptionSchema: Schema<NodeDescription> = record<NodeDescrip
     list(record({ host: shortText, path: shortText, status: integer() }), LIST_ITEMS_MAX),
   ),
   overlayMtu: optional(integer(1)),
+  encryptionStage: optional(encryptionStageSchema),
   hostRoutes: hostRoutes(matching(/^\d{1,3}(\.\d{1,3}){3}\/\d{1,2}$/, "an IPv4 subnet")),
   ipv6HostRoutes: hostRoutes(
     matching(/^[0-9a-f]{1,4}:[0-9a-f:]{1,34}\/\d{1,3}$/, "an IPv6 subnet"),

@@ -41,7 +41,7 @@ export interface Trust {
    * session.
    */
   readonly dataPathPort?: number | undefined;
-  /** `ClusterSpec.encryptNetworks`. A node without WireGuard reports a condition then. */
+  /** Whether the swarm encrypts, and has several nodes. One without WireGuard then reports that. */
   readonly encryptNetworks?: boolean | undefined;
   /** The role that this node should have. */
   readonly role: NodeRole;

@@ -10,7 +10,7 @@ import type {
   Transaction,
 } from "@waggle/swarm-state";
 import { STACK_LABEL } from "@waggle/swarm-state/internal";
-import { withSwarmEncryption } from "../../../control/methods/network-encryption.ts";
+import { withSwarmEncryption } from "../../../rules/network-encryption.ts";
 import { DEFAULT_INGRESS } from "../../../control/methods/network.ts";
 import { hasReferences } from "../../../rules/references.ts";
 import { deepEqual } from "../../../internal/deep-equal.ts";
@@ -55,7 +55,7 @@ const CHECKS: { readonly [K in ObjectKind]: Check<ObjectOf<K>> } = {
   service: checkService,
   network: (scope, write) => {
     // The first published port creates the ingress network.
-    const ingress = withSwarmEncryption(scope.view, DEFAULT_INGRESS);
+    const ingress = withSwarmEncryption(scope.view, DEFAULT_INGRESS).spec;
     if (!deepEqual(write.after?.spec, ingress)) checkMember(scope, write, networkRule);
   },
   secret: (scope, write) => checkMember(scope, write, fileRule),
