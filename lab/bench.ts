@@ -3,7 +3,7 @@
 //   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,
 //     deaths,endpoints,networks,relay,routes,dashboard,deploy,uplink,volumes,points,pauses,logs,
 //     locks,forward,objects,leases,small,host,idle,workers,thousand,memory,failover,offsite,
-//     sharing,sharing-model]
+//     sharing,sharing-model,encryption]
 //     [--rounds 5] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE]
 //     [--megabits RATE] [--networks] [--replicas COUNT] [--computing COUNT] [--quick] [--json]
 import { parseArgs } from "node:util";
@@ -11,6 +11,7 @@ import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
 import { measureDeploy, measureSlowDeploy, missingForDeploy } from "./bench/deploy.ts";
 import { measureDials } from "./bench/dials.ts";
+import { measureEncryption, missingForEncryption } from "./bench/encryption.ts";
 import type { PartOptions, Report } from "./bench/figures.ts";
 import { measureFleet, missingForFleet } from "./bench/fleet.ts";
 import { measureFailover, missingForFailover } from "./bench/failover.ts";
@@ -72,6 +73,7 @@ const parts = new Map<string, Part>([
   ["deaths", { measure: measureTaskDeaths, missing: missingForTaskDeaths }],
   ["endpoints", { measure: measureEndpoints, missing: missingForEndpoints }],
   ["networks", { measure: measureNetworks, missing: missingForNetworks }],
+  ["encryption", { measure: measureEncryption, missing: missingForEncryption }],
   ["relay", { measure: measureRelay, missing: missingForRelay }],
   ["routes", { measure: measureRoutes, missing: missingForRoutes }],
   ["dashboard", { measure: measureDashboard, missing: missingForDashboard }],

@@ -35,6 +35,8 @@ export async function openSide(
   const swarm = await HostSwarm.create({ managers: 1, workers: 1, orchestrator, engineFlags });
   await opened.use(swarm).start();
   const [manager, worker] = swarm.machines as [Member, Member];
+  // Docker's networks are plain by default. It ignores this field.
+  await manager.node.client.swarm.update((spec) => ({ ...spec, EncryptNetworks: false }));
   const version = await manager.host.docker(["version", "--format={{.Server.APIVersion}}"]);
   const side = new Side(manager, worker, Math.min(Number(version.split(".")[1]), API_MINOR_MAX));
   const hosts = swarm.hosts.all;

@@ -15,7 +15,7 @@ export async function swarm(side: Side): Promise<void> {
   await side.ask("left/services", "GET /services");
   await side.ask("left/leave", "POST /swarm/leave");
 
-  await side.ask("init", "POST /swarm/init", INIT);
+  await side.ask("init", "POST /swarm/init", { ...INIT, EncryptNetworks: false });
   const { JoinTokens } = await side.must<{ JoinTokens: { Worker: string } }>("GET /swarm");
   const { UnlockKey } = await side.must<{ UnlockKey: string }>("GET /swarm/unlockkey");
   side.label(JoinTokens.Worker, "join");

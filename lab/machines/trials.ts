@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { cp, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { compareEncryption } from "./encryption.ts";
 import { STATE } from "./folders.ts";
 import { NODE_ARCHIVE, PROGRAM } from "./laptop.ts";
 import { cutPower } from "./qemu.ts";
@@ -14,6 +15,7 @@ import { boot, machineOf, type Site, ssh } from "./site.ts";
 export const TRIALS: ReadonlyMap<string, (site: Site) => Promise<void>> = new Map([
   ["add", add],
   ["limits", limits],
+  ["encryption", compareEncryption],
   ["reboot", reboot],
   ["cut-source", (site) => cutCopy(site, "source")],
   ["cut-standby", (site) => cutCopy(site, "standby")],

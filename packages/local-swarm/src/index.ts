@@ -146,6 +146,12 @@ export class LocalNode {
   }
 }
 
+interface FormSwarmOptions {
+  /** Whether the swarm encrypts its networks. Default: true. */
+  readonly encrypts?: boolean;
+  readonly onJoined?: (node: LocalNode) => void;
+}
+
 /**
  * Creates a swarm of running nodes. Resolves when all of them are ready. Managers join one after
  * the other.
@@ -153,11 +159,15 @@ export class LocalNode {
 export async function formSwarm(
   managers: readonly LocalNode[],
   workers: readonly LocalNode[],
-  onJoined: (node: LocalNode) => void = () => undefined,
+  { encrypts, onJoined = () => undefined }: FormSwarmOptions = {},
 ): Promise<void> {
   const [first, ...otherManagers] = managers;
   if (first === undefined) throw new NodeError("invalid-argument", "a swarm needs a manager");
-  await first.client.swarm.init({ ListenAddr: "0.0.0.0:2377", Spec: {} });
+  await first.client.swarm.init({
+    ListenAddr: "0.0.0.0:2377",
+    Spec: {},
+    EncryptNetworks: encrypts,
+  });
   onJoined(first);
   const { JoinTokens: tokens } = await first.client.swarm.inspect();
   const { Swarm: swarm } = await first.client.info();

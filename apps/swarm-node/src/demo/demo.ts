@@ -116,9 +116,11 @@ async function startSwarm(
   timeline.log(`starting ${nodes.length} nodes`);
   await Promise.all(nodes.map((node) => node.start()));
   signal.throwIfAborted();
-  await formSwarm(managers, workers, (node) =>
-    timeline.log(`${node.name} joined the swarm (process ${node.pid ?? 0})`),
-  );
+  await formSwarm(managers, workers, {
+    // The nodes talk over loopback, so the machine needs no WireGuard.
+    encrypts: false,
+    onJoined: (node) => timeline.log(`${node.name} joined the swarm (process ${node.pid ?? 0})`),
+  });
   signal.throwIfAborted();
   timeline.log("deploying examples/counter, as `swarm-node deploy` does");
   if (managers[0] !== undefined) await deploySample(managers[0].client, port, signal);

@@ -57,6 +57,7 @@ export function bridgeTable({
     prerouting: [
       "type filter hook prerouting priority -200; policy accept;",
       `iifname "${devicePrefix}x-*" accept`,
+      `iifname "${devicePrefix}y-*" accept`,
       "ether saddr @isolated_macs goto from_member",
       "ether daddr @isolated_macs drop",
     ],

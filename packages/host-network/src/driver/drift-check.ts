@@ -20,8 +20,8 @@ export interface DriftCheckDependencies {
   readonly system: Pick<HostSystem, "run" | "readSetting">;
   readonly resources: Pick<ResourceSet, "settings">;
   readonly monitor: Pick<DriftMonitor, "eventCount">;
-  readonly reconciler: Pick<Reconciler, "changeCount" | "hasOpenProblems">;
-  readonly kernel: Pick<Kernel, "hasIpv6Table">;
+  readonly reconciler: Pick<Reconciler, "changeCount" | "hasOpenProblems" | "routesIpv6">;
+  readonly kernel: Pick<Kernel, "readWireGuard">;
 }
 
 /**
@@ -49,17 +49,19 @@ export class DriftCheck {
   /** `undefined` on a host where a change could go unnoticed. */
   async #readDigest(): Promise<string | undefined> {
     const { system, resources, monitor, reconciler, kernel } = this.#deps;
-    // WireGuard, which also needs this table, sends no events. Neither does iptables-legacy.
-    if (kernel.hasIpv6Table || (await system.readSetting(LEGACY_TABLES))) return undefined;
+    // The listing leaves out IPv6 networks, and iptables-legacy sends no events.
+    if (reconciler.routesIpv6 || (await system.readSetting(LEGACY_TABLES))) return undefined;
     if (monitor.eventCount === undefined || reconciler.hasOpenProblems) return undefined;
     const { exitCode, output } = await system.run("sh", ["-c", LIST_UNMONITORED]);
     if (exitCode !== 0) return undefined;
     const settings = await Promise.all(
       resources.settings().map((path) => system.readSetting(path)),
     );
+    // WireGuard sends no events either.
+    const wireGuard = await kernel.readWireGuard();
     // With the count of changes, the same damage after a repair gives another digest.
     return createHash("sha256")
-      .update(JSON.stringify([monitor.eventCount, reconciler.changeCount, settings]))
+      .update(JSON.stringify([monitor.eventCount, reconciler.changeCount, settings, wireGuard]))
       .update(output.replaceAll(LEARNED_ENTRY, ""))
       .digest("hex");
   }

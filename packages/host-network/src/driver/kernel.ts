@@ -35,7 +35,7 @@ export class Kernel {
   readonly #staticRules = new Map<string, string>();
   readonly #heldTables = new Set<string>();
 
-  /** Whether the host has the table for IPv6 too. Most hosts do not need it. */
+  /** Whether the host has the table for IPv6 too, which encrypted networks need. */
   hasIpv6Table = false;
 
   /** Whether it has the table for isolated networks. */
@@ -87,6 +87,11 @@ export class Kernel {
     const links = await this.#readLinks();
     const found = await Promise.all(settings.map((path) => this.#readSetting(path)));
     return [...tables.flat(), ...links, ...found.flat()];
+  }
+
+  /** Reads the WireGuard device and its peers. A host without the table for IPv6 has none. */
+  async readWireGuard(): Promise<readonly Resource[]> {
+    return this.hasIpv6Table ? this.#wireGuard.read() : [];
   }
 
   /** Reads the resources in the table of an earlier process. Empty if there is none. */

@@ -97,6 +97,11 @@ export class Reconciler {
     return this.#changeCount;
   }
 
+  /** Whether a network has IPv6. */
+  get routesIpv6(): boolean {
+    return this.#ipv6.isNeeded;
+  }
+
   /** Whether the last comparison has left something that the next one may fix. */
   get hasOpenProblems(): boolean {
     return this.#missingPrograms.length > 0 || this.#dnsFirewall.hasFailed;

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import type { Resource } from "../../src/core/resource.ts";
 import { DriftCheck } from "../../src/driver/drift-check.ts";
 import { DriftMonitor } from "../../src/driver/drift-monitor.ts";
 import type { HostSystem } from "../../src/index.ts";
@@ -28,13 +29,14 @@ async function setup() {
     repair: () => Promise.resolve(),
   });
   monitor.start();
-  const reconciler = { changeCount: 0, hasOpenProblems: false };
-  const kernel = { hasIpv6Table: false };
+  const reconciler = { changeCount: 0, hasOpenProblems: false, routesIpv6: false };
+  const peers: Resource[] = [];
+  const kernel = { readWireGuard: () => Promise.resolve(peers) };
   const resources = { settings: () => ["own"] };
   const check = new DriftCheck({ system, resources, monitor, reconciler, kernel });
   expect(await check.needsComparison()).toBe(true);
   const emit = (program: string, line: string) => monitors.get(program)!.onOutput(`${line}\n`);
-  return { check, emit, kernel, listing, monitors, reconciler, settings };
+  return { check, emit, listing, monitors, peers, reconciler, settings };
 }
 
 type Host = Awaited<ReturnType<typeof setup>>;
@@ -55,6 +57,10 @@ test.each<[string, (host: Host) => unknown]>([
   ["an event of ip", ({ emit }) => emit("ip", "7: t-1: <BROADCAST,UP> mtu 1200")],
   ["another setting", ({ settings }) => settings.set("own", "0")],
   ["another entry", ({ listing }) => (listing.output = "02:00 dev tx-1 master t-1 static\n")],
+  [
+    "another peer",
+    ({ peers }) => peers.push({ kind: "peer", device: "te-1", publicKey: "", endpoint: "" }),
+  ],
   ["a change of its own", ({ reconciler }) => (reconciler.changeCount += 1)],
 ])("%s causes one comparison", async (_name, change) => {
   const host = await setup();
@@ -66,7 +72,7 @@ test.each<[string, (host: Host) => unknown]>([
 test.each<[string, (host: Host) => unknown]>([
   ["a monitor that has ended", ({ monitors }) => monitors.get("nft")!.onEnd()],
   ["iptables-legacy", ({ settings }) => settings.set("../net/ip_tables_names", "filter")],
-  ["WireGuard or IPv6", ({ kernel }) => (kernel.hasIpv6Table = true)],
+  ["IPv6", ({ reconciler }) => (reconciler.routesIpv6 = true)],
   ["a listing that fails", ({ listing }) => (listing.exitCode = 1)],
   ["an open problem", ({ reconciler }) => (reconciler.hasOpenProblems = true)],
 ])("a host with %s is always compared", async (_name, change) => {

@@ -73,7 +73,7 @@ test("no node sends encrypted frames while one could not deliver them", async ()
   await setEncryption(run, true);
   await run.advance(30_000);
   expect(new Set(encryptionOnHosts(run))).toEqual(new Set(["accepting"]));
-  expect(await describeStatus()).toMatch(/encrypted packets do not reach.*plain-networks/);
+  expect(await describeStatus()).toMatch(/node-condition.*The encryption waits for host-2/);
 
   await setEncryption(run, false);
   await run.advance(5_000);

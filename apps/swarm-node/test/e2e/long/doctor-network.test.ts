@@ -81,9 +81,8 @@ describe("doctor network", { tags }, () => {
     hosts = await createHosts({ count: 3, engines: false });
     nodes = hosts.all.map((host) => nodeOn(host));
     await Promise.all(nodes.map((node) => node.start()));
-    await formSwarm(nodes.slice(0, 1), nodes.slice(1));
     // The doctor must understand both kinds of networks.
-    await nodes[0]!.client.swarm.update((spec) => ({ ...spec, EncryptNetworks: false }));
+    await formSwarm(nodes.slice(0, 1), nodes.slice(1), { encrypts: false });
     const { directory } = hosts.get("h1");
     const docker = createDocker({ directory, socketPath: nodes[0]!.socketPath });
     const run = (line: string): Promise<string> => docker.run(...line.split(" "));

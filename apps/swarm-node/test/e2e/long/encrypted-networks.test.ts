@@ -67,8 +67,7 @@ describe("encrypted networks, where h3 has no WireGuard", { tags }, () => {
       }),
     );
     await Promise.all(nodes.map((node) => node.start()));
-    await formSwarm(nodes.slice(0, 1), nodes.slice(1));
-    await nodes[0]!.client.swarm.update((spec) => ({ ...spec, EncryptNetworks: false }));
+    await formSwarm(nodes.slice(0, 1), nodes.slice(1), { encrypts: false });
     docker = createDocker({ directory: hosts[0]!.directory, socketPath: nodes[0]!.socketPath });
     await docker.run(..."network create -d overlay --ingress --opt encrypted ingress".split(" "));
     const file = join(hosts[0]!.directory, "stack.yml");
