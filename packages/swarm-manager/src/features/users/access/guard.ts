@@ -175,14 +175,15 @@ function checkService(scope: AccessScope, write: Write<Service>): void {
   }
 }
 
-/** The service without the fields that every update changes, even if the spec is the same. */
+/** The service without the fields that an update can change even if the spec is the same. */
 function comparableFields(service: Service): object {
   const history = {
     previousSpec: undefined,
     previousSpecVersion: undefined,
     isSpecRepeated: undefined,
   };
-  return { ...service, ...history, updateStatus: undefined };
+  const endpoint = { ...service.endpoint, isIsolated: undefined };
+  return { ...service, ...history, endpoint, updateStatus: undefined };
 }
 
 /**
