@@ -15,3 +15,4 @@ export { removeLeftoverNetworks } from "./system/host-network.ts";
 export { systemNetwork } from "./system/network.ts";
 export { describeLostAddress } from "./membership/address/problems.ts";
 export { isLost, readAddressRecord } from "./peer/network/address-record.ts";
+export { OVERLAY_MARKER_FILE } from "./task-networks/overlay/overlay-marker.ts";

@@ -15,14 +15,22 @@ const ALWAYS = [
 
 test.for([
   { networks: [], fences: {}, more: [] },
-  { networks: ["overlay"], fences: undefined, more: ["waggle.client-address"] },
-  { networks: ["overlay"], fences: {}, more: ["waggle.client-address", "volume-leases/1"] },
+  {
+    networks: ["overlay"],
+    fences: undefined,
+    more: ["waggle.client-address", "encryption-stages/1"],
+  },
+  {
+    networks: ["overlay"],
+    fences: {},
+    more: ["waggle.client-address", "encryption-stages/1", "volume-leases/1"],
+  },
   {
     networks: ["overlay-over-ipv6"],
     fences: {},
-    more: ["waggle.client-address", "volume-leases/1"],
+    more: ["waggle.client-address", "encryption-stages/1", "volume-leases/1"],
   },
-])("a node with $networks announces the features of 0.30.0: $more", (situation) => {
+])("a node with $networks announces the features of 0.30.0, and $more", (situation) => {
   const { networks, fences, more } = situation;
   const platform = { machine: { facts: () => ({ cpus: 1 }) }, hostNetwork: { fences } };
   const context = { program: {}, platform } as unknown as Parameters<typeof describeNode>[0];

@@ -70,7 +70,7 @@ export async function checkMachine(options: MachineOptions): Promise<readonly Fi
     ...(process.platform === "linux" && isRoot() ? await checkPrograms() : []),
     ...mtu,
     ...(subject.identity?.trust?.encryptNetworks === true && isRoot()
-      ? await checkWireGuard()
+      ? await checkWireGuard(options.dataDirectory)
       : []),
     checkClock(probes),
     ...(await checkOwnCertificates(subject, probes)),

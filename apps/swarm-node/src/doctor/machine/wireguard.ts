@@ -1,10 +1,13 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { type Finding, isMissingProgram } from "@waggle/node/internal";
-import { runProgram } from "@waggle/node/internal/maintenance";
+import { OVERLAY_MARKER_FILE, runProgram } from "@waggle/node/internal/maintenance";
 import { messageOf } from "../../errors.ts";
 import { reportOn } from "./report.ts";
 
-/** Checks the WireGuard of a root node whose swarm encrypts its networks. */
-export async function checkWireGuard(): Promise<Finding[]> {
+/** Checks the WireGuard of a node whose swarm encrypts. One without overlay networks needs none. */
+export async function checkWireGuard(dataDirectory: string): Promise<Finding[]> {
+  if (!existsSync(join(dataDirectory, OVERLAY_MARKER_FILE))) return [];
   const { ok, warning, fault } = reportOn("encryption");
   try {
     await runProgram("wg", ["--version"]);

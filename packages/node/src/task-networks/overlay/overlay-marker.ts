@@ -8,10 +8,10 @@ type Context = Pick<NodeContext, "dataDirectory" | "platform" | "logger">;
  * An empty file that says that the overlay networks of this machine belong to this node. Without
  * it, they may belong to another node of the machine that is restarting.
  */
-const FILE = "has-overlay";
+export const OVERLAY_MARKER_FILE = "has-overlay";
 
 export function hasMarker({ dataDirectory, platform }: Context): Promise<boolean> {
-  return platform.disk.read(join(dataDirectory, FILE)).then(
+  return platform.disk.read(join(dataDirectory, OVERLAY_MARKER_FILE)).then(
     () => true,
     () => false,
   );
@@ -23,7 +23,7 @@ export function hasMarker({ dataDirectory, platform }: Context): Promise<boolean
  */
 export async function setMarker(context: Context, exists: boolean): Promise<void> {
   const { disk } = context.platform;
-  const file = join(context.dataDirectory, FILE);
+  const file = join(context.dataDirectory, OVERLAY_MARKER_FILE);
   try {
     if (exists === (await hasMarker(context))) return;
     await (exists ? disk.replace(file, "") : disk.remove(file));
