@@ -25,8 +25,8 @@ export interface SwimMemberOptions
    */
   readonly advertise?: Address | undefined;
   /**
-   * Allows a member without `keyRing` beyond loopback. Anyone who reaches it can then join, and read
-   * and change what it knows. Default false.
+   * Allows a member without `keyRing` beyond loopback. Anyone who reaches it can then join, and
+   * read and change what it knows. Default false.
    */
   readonly plaintext?: boolean | undefined;
 }

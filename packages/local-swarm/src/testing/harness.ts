@@ -45,7 +45,7 @@ export interface ProcessOptions {
 }
 
 /** The user of the test and its nodes, for a process that uses the test's private files. */
-export const NODE_USER: string = `${process.getuid?.()}:${process.getgid?.()}`;
+export const NODE_USER: string = [process.getuid?.(), process.getgid?.()].join(":");
 
 /** The spec of a service of plain processes. */
 export function processSpec(
