@@ -69,8 +69,8 @@ export function allocateEndpoint(
 }
 
 /**
- * Whether the service is in the ingress network as an earlier release left it, and could be isolated
- * now. An upgrade does not do that, because its tasks may depend on reaching others there.
+ * Whether the service is in the ingress network as an earlier release left it, and could be
+ * isolated now. An upgrade does not do that, because its tasks may depend on reaching others there.
  */
 export function awaitsIsolation(view: View, { spec, endpoint }: Service): boolean {
   return endpoint?.isIsolated !== true && usesIngress(spec) && canIsolate(view);
