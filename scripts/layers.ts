@@ -104,7 +104,8 @@ const manager: Layers = [
 const engineApi: Layers = [
   "limits.ts",
   "errors.ts",
-  ["filters.ts", "json", "history", "access"],
+  ["filters.ts", "json", "access"],
+  "history",
   "ports.ts",
   "http",
   ["objects", "control"],

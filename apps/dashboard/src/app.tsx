@@ -1,4 +1,5 @@
 import { ActionDialog, ActionNotice } from "./actions/dialog.tsx";
+import { caller } from "./data/access.ts";
 import { announcement } from "./data/activity.ts";
 import { refusal } from "./data/connection.ts";
 import { connection } from "./data/request.ts";
@@ -18,6 +19,14 @@ import { route } from "./router.ts";
 
 export function App() {
   if (connection.value === "refused") return <NeedsLink />;
+  // Without a manager, the page cannot know whether its user was removed.
+  if (connection.value === "lost" && caller.value !== undefined) {
+    return (
+      <main>
+        <Warning />
+      </main>
+    );
+  }
   return (
     <>
       <Header />
@@ -61,8 +70,8 @@ function Warning() {
   if (connection.value === "lost") {
     return (
       <p class="notice bad" role="alert">
-        No manager answers, so this page is outdated. It keeps trying. If a manager runs,{" "}
-        <code>swarm-node dashboard</code> there prints a new link.
+        No manager answers, so this page is {caller.value ? "empty" : "outdated"}. It keeps trying.
+        If a manager runs, <code>swarm-node dashboard</code> there prints a new link.
       </p>
     );
   }

@@ -6,7 +6,7 @@ import type {
   InviteRequestJson,
   UserJson,
   UserRequestJson,
-  UserRightsJson,
+  UserUpdateJson,
   WhoAmIJson,
 } from "./types/user.ts";
 
@@ -19,7 +19,7 @@ export interface Users {
    * Changes a user's rights. Omitted fields are unchanged. If the user loses a right, the user's
    * connections close.
    */
-  update(name: string, rights: Partial<UserRightsJson>, options?: CallOptions): Promise<UserJson>;
+  update(name: string, rights: UserUpdateJson, options?: CallOptions): Promise<UserJson>;
   /** Creates an invitation for one more key. It replaces an unused one. */
   invite(name: string, request?: InviteRequestJson, options?: CallOptions): Promise<InvitationJson>;
   /** Removes a user and closes the user's connections. */

@@ -18,3 +18,5 @@ export { awaitingConfirmation, offsiteOf, offsiteProblem } from "./rules/offsite
 export { isStandbyImage } from "./features/volumes/standby/images.ts";
 export { createPeerDirectory } from "./membership/peer-directory.ts";
 export { restoreCluster } from "./recovery/restore-cluster.ts";
+export { Sight } from "./features/users/view/sight.ts";
+export { visibleView } from "./features/users/view/visible-view.ts";

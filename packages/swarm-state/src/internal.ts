@@ -137,7 +137,13 @@ export {
   wildcardOf,
 } from "./swarm/objects/route.ts";
 export { isScaledToZero, openRunOf } from "./swarm/objects/service.ts";
-export { isStackPattern, matchesStack } from "./swarm/objects/stack-patterns.ts";
+export {
+  grantedSinceMs,
+  isStackPattern,
+  isStackUser,
+  matchesStack,
+  seesStack,
+} from "./swarm/objects/stack-patterns.ts";
 export { deploymentSourceSchema } from "./swarm/objects/stack.ts";
 export { targetPortsOf } from "./swarm/objects/target-ports.ts";
 export {
@@ -216,6 +222,7 @@ export {
 } from "./swarm/store/subnet-lookups.ts";
 export {
   addressKey,
+  hasIndexKey,
   jobKey,
   mountedKey,
   portKey,

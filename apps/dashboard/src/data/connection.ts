@@ -4,7 +4,7 @@ import { LEADERLESS_MS_MAX, SILENCE_MS_MAX } from "../limits.ts";
 import type { LiveMessage } from "@waggle/node/internal/dashboard";
 import { token } from "../router.ts";
 import { caller } from "./access.ts";
-import { addChanges } from "./activity.ts";
+import { activity, addChanges } from "./activity.ts";
 import { applyRows, beginState, completeState, setLeader } from "./apply.ts";
 import { verifyManager, moveToAnotherManager } from "./failover.ts";
 import { gossip, loads, managerReports } from "./measurements.ts";
@@ -18,6 +18,7 @@ const RECONNECT_DELAY_MS = 300;
 export const refusal = signal("");
 
 let leaderSeenAtMs = 0;
+let haveRightsChanged = false;
 
 /**
  * Follows the swarm until the token is refused. If the manager stops, the page continues at another
@@ -95,6 +96,7 @@ function receive(message: LiveMessage): void {
   switch (message.type) {
     case "hello":
       server.value = message;
+      haveRightsChanged ||= JSON.stringify(caller.value) !== JSON.stringify(message.caller);
       caller.value = message.caller;
       refusal.value = "";
       leaderSeenAtMs = performance.now();
@@ -105,6 +107,9 @@ function receive(message: LiveMessage): void {
       break;
     case "complete":
       completeState();
+      // The manager sends those again that the user still sees.
+      if (haveRightsChanged) activity.value = [];
+      haveRightsChanged = false;
       connection.value = "live";
       break;
     case "changes":

@@ -5,7 +5,7 @@ import type {
   InviteRequestJson,
   UserJson,
   UserRequestJson,
-  UserRightsJson,
+  UserUpdateJson,
   WhoAmIJson,
 } from "../types/user.ts";
 import type { Json } from "./endpoint.ts";
@@ -136,7 +136,7 @@ export const swarmEndpoints = {
     method: "POST",
     path: "/users/:id/update",
     summary: "Changes a user's role or stacks.",
-    body: "json" as Json<Partial<UserRightsJson>>,
+    body: "json" as Json<UserUpdateJson>,
     response: "json" as Json<UserJson>,
   },
   inviteUser: {

@@ -1,6 +1,6 @@
 import type { MetaJson } from "./common.ts";
 
-/** What a user may do. Only the role `deploy` has stacks. */
+/** What a user may do. The role `read` without stacks sees the whole swarm. */
 export interface UserRightsJson {
   readonly Role: "read" | "deploy" | "admin";
   readonly Stacks: readonly string[];
@@ -23,8 +23,18 @@ export interface InviteRequestJson {
   readonly Revoke?: boolean | undefined;
 }
 
+/** The body of `POST /users/{name}/update`. Omitted fields stay as they are. */
+export interface UserUpdateJson extends Partial<UserRightsJson> {
+  /**
+   * Gives the user what removed stacks of the same names have left, such as variables and volumes.
+   * Without it, such a request is refused.
+   */
+  readonly Inherit?: boolean | undefined;
+}
+
 /** The body of `POST /users/create`. */
-export interface UserRequestJson extends Pick<InviteRequestJson, "Validity"> {
+export interface UserRequestJson
+  extends Pick<InviteRequestJson, "Validity">, Pick<UserUpdateJson, "Inherit"> {
   readonly Name: string;
   readonly Role: UserRightsJson["Role"];
   readonly Stacks?: readonly string[] | undefined;

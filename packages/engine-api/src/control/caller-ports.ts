@@ -1,8 +1,10 @@
 import type { ControlApi, ReadOptions } from "@waggle/swarm-manager";
 import type { Caller, VolumeAccess } from "@waggle/swarm-state";
+import { isStackUser } from "@waggle/swarm-state/internal";
 import { isRestricted, accessDenied, requireAccess, requireOwnService } from "../access/access.ts";
 import type { EnginePorts } from "../ports.ts";
 import { logsFor } from "./caller-logs.ts";
+import { requireControl } from "./control.ts";
 import { type ResultFilter, METHODS } from "./methods.ts";
 
 /** The docker command prints it in place of a join token. */
@@ -35,7 +37,7 @@ export function portsFor(ports: EnginePorts, caller: Caller | undefined): Engine
       join: refuse,
       leave: refuse,
     },
-    logs: logsFor(ports, caller),
+    logs: logsFor(ports, () => controlFor(requireControl(ports), caller), caller),
     tasks: tasks && {
       access: async (task, options) => {
         requireOwnService(caller, "enter a task of", task.service);
@@ -94,7 +96,8 @@ type AnyMethod = (request: unknown, options?: ReadOptions) => Promise<unknown>;
 
 /**
  * Wraps the control API to enforce the caller's rights. A handler that uses only this API cannot
- * reveal or change more than the caller may.
+ * reveal or change more than the caller may. The manager hides other stacks from a user of some
+ * stacks, and the rules here remove secrets.
  */
 function controlFor(control: ControlApi, caller: Caller): ControlApi {
   const methods = control as unknown as Readonly<Record<string, AnyMethod>>;
@@ -102,9 +105,11 @@ function controlFor(control: ControlApi, caller: Caller): ControlApi {
   for (const [method, rule] of Object.entries(METHODS)) {
     api[method] = async (request, options) => {
       if (rule === "write") return control.writeAs({ caller, method, request });
-      if (rule === "plan") return control.readAs({ caller, method, request }, options);
       if (rule === "admin") requireAccess(caller, "admin", "read this");
-      const result = await methods[method]?.(request, options);
+      const isOwnRead = rule === "checked" || isStackUser(caller);
+      const result = await (isOwnRead
+        ? control.readAs({ caller, method, request }, options)
+        : methods[method]?.(request, options));
       if (typeof rule === "string" || !isRestricted(caller)) return result;
       return (rule as ResultFilter<unknown, unknown>)(result, { caller, request, control });
     };

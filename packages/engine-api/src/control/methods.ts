@@ -36,14 +36,15 @@ export type ResultFilter<Request, Result> = (
 /**
  * A method's access rule. A function is a read with a filter.
  *
- * - `write`, `plan`: the manager checks it against the user's rights, and names the user in the
+ * - `write`: the manager checks it against the user's rights, and names the user in the
  *   log.
  * - `public`: a read whose result has no token, key, secret, variable or error of a task.
+ * - `checked`: a read, such as a plan, that checks the user's rights itself.
  * - `admin`: a read only for administrators.
  */
 type AccessRule<M extends MethodName> =
   | "write"
-  | "plan"
+  | "checked"
   | "public"
   | "admin"
   | ResultFilter<Parameters<ControlApi[M]>[0], Awaited<ReturnType<ControlApi[M]>>>;
@@ -107,7 +108,7 @@ export const METHODS: { readonly [M in MethodName]: AccessRule<M> } = {
       ? result
       : redactExplanation(result);
   },
-  previewChange: "plan",
+  previewChange: "checked",
 
   // Networks
   listNetworks: networks.list,
@@ -141,12 +142,12 @@ export const METHODS: { readonly [M in MethodName]: AccessRule<M> } = {
     canAccessStack(caller, request) ? all : all.map(redactDeployment),
   explainStack: (result, { caller, request }) =>
     canAccessStack(caller, request) ? result : redactExplanation(result),
-  planStack: "plan",
+  planStack: "checked",
   deployStack: "write",
   removeStack: "write",
 
   // Variables
-  listVariables: "plan",
+  listVariables: "checked",
   listStacksWithVariables: "admin",
   updateVariables: "write",
 
@@ -218,7 +219,7 @@ export const METHODS: { readonly [M in MethodName]: AccessRule<M> } = {
   removeOffsite: "write",
 
   // Status and alerts
-  getStatus: "plan",
+  getStatus: "checked",
   getAlerts: "admin",
   setAlerts: "write",
   removeAlerts: "write",

@@ -1,8 +1,6 @@
 import type { Caller } from "@waggle/swarm-state";
-import { canAccessStack } from "../access/access.ts";
-import { redactError } from "../access/redact-messages.ts";
 import type { EventHistory } from "../history/event-history.ts";
-import { type SwarmEvent, writeEvent } from "../history/swarm-event.ts";
+import { writeEvent } from "../history/swarm-event.ts";
 import { EVENTS_PER_WRITE } from "../limits.ts";
 import type { EngineEvent } from "./engine-events.ts";
 import { type EventRequest, matchesEvent } from "./event-request.ts";
@@ -46,12 +44,12 @@ export class EventReader {
     const gap = this.#lostEvents();
     const events = this.#history
       .after(this.#cursorUs, kinds, EVENTS_PER_WRITE)
-      .filter(({ timeUs }) => timeUs <= untilUs)
-      .map((event) => this.#visible(event));
+      .filter(({ timeUs }) => timeUs <= untilUs);
     let lines = gap;
-    for (const event of events) {
-      this.#cursorUs = event.timeUs;
-      if (matchesEvent(filters, event)) {
+    for (const each of events) {
+      this.#cursorUs = each.timeUs;
+      const event = this.#history.visibleTo(this.#caller, each);
+      if (event !== undefined && matchesEvent(filters, event)) {
         lines += this.#engineUntil(event.timeUs) + writeEvent(event);
       }
     }
@@ -67,12 +65,6 @@ export class EventReader {
   gap(message: string): string {
     const timeUs = Math.max(this.#cursorUs, 0);
     return writeEvent({ timeUs, type: "swarm", action: "gap", id: "", attributes: { message } });
-  }
-
-  #visible(event: SwarmEvent): SwarmEvent {
-    const { error } = event.attributes;
-    if (error === undefined || canAccessStack(this.#caller, event.stack)) return event;
-    return { ...event, attributes: { ...event.attributes, error: redactError(error) } };
   }
 
   #lostEvents(): string {

@@ -39,8 +39,9 @@ async function listDisks({
     if (node.status.state === "down") return { ...empty, Error: "it is down" };
     try {
       const report = await fetchDiskReport(node);
-      const uses = isRestricted(caller) ? withoutNames(report.uses) : report.uses;
-      return { ...empty, ...writeReport({ ...report, uses }) };
+      // Warnings can name volumes too.
+      const totals = { ...report, uses: withoutNames(report.uses), warnings: [] };
+      return { ...empty, ...writeReport(isRestricted(caller) ? totals : report) };
     } catch (error) {
       return { ...empty, Error: messageOf(error) };
     }

@@ -16,19 +16,25 @@ const DEFAULT_VALIDITY_MS = 86_400_000;
 
 const role = enumeration(invalid("role"), ROLES);
 const validityMs = field("Validity", nullable(duration));
+const inherits = field("Inherit", nullable(flag));
 
 const createRequest = record("UserRequest", {
   fields: {
     name: field("Name", text),
     role: field("Role", role),
     stacks: field("Stacks", texts),
+    inherits,
     validityMs,
   },
   isStrict: true,
 });
 
 const updateRequest = record("UserRights", {
-  fields: { role: field("Role", nullable(role)), stacks: field("Stacks", nullable(texts)) },
+  fields: {
+    role: field("Role", nullable(role)),
+    stacks: field("Stacks", nullable(texts)),
+    inherits,
+  },
   isStrict: true,
 });
 

@@ -1,6 +1,7 @@
-import type { ChangeEvent, SwarmStore } from "@waggle/swarm-state";
+import type { Caller, ChangeEvent, SwarmStore } from "@waggle/swarm-state";
 import { EVENTS_MEMORY_BYTES, OBJECT_EVENTS_MAX, TASK_EVENTS_MAX } from "../limits.ts";
 import { eventOf, eventOfAction, type SwarmEvent } from "./swarm-event.ts";
+import { visibleEvent } from "./visible-event.ts";
 
 /**
  * Which part of the history to read. Tasks have their own limit, so that their many events do not
@@ -21,6 +22,8 @@ export interface EventHistory {
   readonly isClosed: boolean;
   /** The first `max` events after `timeUs` that are still kept, oldest first. */
   after(timeUs: number, kinds: EventKinds, max: number): readonly SwarmEvent[];
+  /** The event as a user sees it. `undefined` if it belongs to a stack that is hidden from them. */
+  visibleTo(caller: Caller | undefined, event: SwarmEvent): SwarmEvent | undefined;
   /** All events after this time are kept. */
   lostUntilUs(kinds: EventKinds): number;
   /**
@@ -39,7 +42,7 @@ export interface EventHistory {
  *   shorter in proportion.
  */
 export function createEventHistory(
-  store: Pick<SwarmStore, "subscribe">,
+  store: Pick<SwarmStore, "subscribe" | "view">,
   { memoryBytes = Infinity }: { readonly memoryBytes?: number | undefined } = {},
 ): EventHistory {
   return new History(store, Math.min(1, memoryBytes / EVENTS_MEMORY_BYTES));
@@ -48,12 +51,14 @@ export function createEventHistory(
 class History implements EventHistory {
   latestUs = 0;
   isClosed = false;
+  readonly #store: Pick<SwarmStore, "view">;
   readonly #tasks: EventRing;
   readonly #others: EventRing;
   readonly #listeners = new Set<() => void>();
   readonly #unsubscribe: () => void;
 
-  constructor(store: Pick<SwarmStore, "subscribe">, share: number) {
+  constructor(store: Pick<SwarmStore, "subscribe" | "view">, share: number) {
+    this.#store = store;
     this.#tasks = new EventRing(Math.ceil(TASK_EVENTS_MAX * share));
     this.#others = new EventRing(Math.ceil(OBJECT_EVENTS_MAX * share));
     this.#unsubscribe = store.subscribe((event) => this.#record(event));
@@ -64,6 +69,10 @@ class History implements EventHistory {
       .flatMap((ring) => ring.after(timeUs, max))
       .sort((a, b) => a.timeUs - b.timeUs)
       .slice(0, max);
+  }
+
+  visibleTo(caller: Caller | undefined, event: SwarmEvent): SwarmEvent | undefined {
+    return caller === undefined ? event : visibleEvent(this.#store.view(), caller, event);
   }
 
   lostUntilUs(kinds: EventKinds): number {

@@ -31,8 +31,10 @@ export interface SwarmEvent {
   readonly action: string;
   readonly id: string;
   readonly attributes: Readonly<Record<string, string>>;
-  /** The task's stack, for access checks. It is not sent to clients. */
+  /** The object's stack, for access checks. It is not sent to clients. */
   readonly stack?: string | undefined;
+  /** When the task of the event was created. It is not sent to clients either. */
+  readonly taskCreatedAtMs?: number | undefined;
 }
 
 /** The types of events that come from the state. */
@@ -57,8 +59,26 @@ export function eventOf(change: Change, timeUs: number, user?: string): SwarmEve
   if (attributes === undefined) return undefined;
   const action = change.type === "delete" ? "remove" : change.type;
   if (user !== undefined) attributes["user"] = user;
-  const stack = object.kind === "task" ? object.service.labels[STACK_LABEL] : undefined;
-  return { timeUs, type: object.kind, action, id: object.id, attributes, stack };
+  const { kind: type, id } = object;
+  const taskCreatedAtMs = type === "task" ? object.createdAtMs : undefined;
+  return { timeUs, type, action, id, attributes, stack: stackOf(object), taskCreatedAtMs };
+}
+
+function stackOf(object: SwarmObject): string | undefined {
+  switch (object.kind) {
+    case "task":
+      return object.service.labels[STACK_LABEL];
+    case "service":
+    case "network":
+    case "secret":
+    case "config":
+      return object.spec.labels[STACK_LABEL];
+    case "stack":
+    case "variables":
+      return object.name;
+    default:
+      return undefined;
+  }
 }
 
 /** The start and the end of a failover are the only events of a volume. */
@@ -79,7 +99,14 @@ function failoverEventOf(change: Change, timeUs: number, user?: string): SwarmEv
     copytime: new Date(operation.atMs).toISOString(),
     ...(user !== undefined && { user }),
   };
-  return { timeUs, type: "volume", action: "failover", id: volume.name, attributes };
+  return {
+    timeUs,
+    type: "volume",
+    action: "failover",
+    id: volume.name,
+    attributes,
+    stack: volume.owner,
+  };
 }
 
 /** The event for what a user did without a change of the state. */

@@ -19,9 +19,7 @@ test("at a manager, only administrators see the errors of the leader's backgroun
   vi.spyOn(control, "explain").mockResolvedValue(explanation as unknown as Explanation);
   const request = `GET /nodes/${manager!.id}/explain`;
   expect((await users.call("admin", request)).text).toContain(text);
-  for (const user of ["read", "other"] as const) {
-    const answer = await users.call(user, request);
-    expect(answer.text).toContain("cannot continue with stack shop");
-    expect(answer.text).not.toContain("marker");
-  }
+  const answer = await users.call("read", request);
+  expect(answer.text).toContain("cannot continue with stack shop");
+  expect(answer.text).not.toContain("marker");
 });

@@ -18,7 +18,7 @@ afterAll(() => users.close());
 
 test("the role deploy runs a job of its stack, and the event names the user", async () => {
   expect((await users.call("deploy", "POST /services/create", job("shop_a"))).status).toBe(201);
-  expect((await users.call("other", "POST /jobs/shop_a/run")).status).toBe(403);
+  expect((await users.call("other", "POST /jobs/shop_a/run")).status).toBe(404);
   expect((await users.call("deploy", "POST /jobs/shop_a/run")).json).toMatchObject({ Number: 1 });
   expect((await users.events("read")).at(-1)?.Actor.Attributes).toEqual({
     name: "shop_a",
@@ -45,7 +45,7 @@ test("only users of its stack see why a run has failed", async () => {
   });
   for (const path of ["/jobs", "/jobs/shop_b/runs", "/services/shop_b/explain"]) {
     expect((await users.call("deploy", `GET ${path}`)).text).toContain("marker");
-    for (const user of ["read", "other"] as const) {
+    for (const user of ["read", "readsShop"] as const) {
       const { status, text } = await users.call(user, `GET ${path}`);
       expect([status, text]).toEqual([200, expect.not.stringContaining("marker")]);
     }

@@ -64,7 +64,8 @@ test("a search by name carries the user's stacks, and the time since which the u
   ]);
   await search("names=blog_removed");
   expect(searches.at(-1)?.rights).toEqual({ stacks: addedStacks, serviceIds: [serviceId] });
-  expect((await users.call("other", "GET /swarm/logs?names=shop_web&grep=x")).status).toBe(403);
+  await users.call("other", "GET /swarm/logs?names=shop_web&grep=x");
+  expect(searches.at(-1)?.rights).toMatchObject({ stacks: [{ name: "blog" }], serviceIds: [] });
 });
 
 test("a search carries the stacks that match a pattern, also one that was removed", async () => {

@@ -174,15 +174,24 @@ test("an administrator finds the markers", async () => {
   ).toEqual([]);
 });
 
-test.each(["read", "other"] as const)("the user %s finds no marker and no token", async (user) => {
-  const text = await readEverything(user);
-  const { joinSecrets } = await users.engine.swarm.control.getCluster();
-  const hidden = ["marker", CONFIG, btoa(mark("secret")), "SWMTKN", ...Object.values(joinSecrets)];
-  expect(text.split("\n").filter((line) => hidden.some((marker) => line.includes(marker)))).toEqual(
-    [],
-  );
-  expect(text).toContain('"Image":"nginx"');
-});
+test.each(["read", "readsShop"] as const)(
+  "the user %s finds no marker and no token",
+  async (user) => {
+    const text = await readEverything(user);
+    const { joinSecrets } = await users.engine.swarm.control.getCluster();
+    const hidden = [
+      "marker",
+      CONFIG,
+      btoa(mark("secret")),
+      "SWMTKN",
+      ...Object.values(joinSecrets),
+    ];
+    expect(
+      text.split("\n").filter((line) => hidden.some((marker) => line.includes(marker))),
+    ).toEqual([]);
+    expect(text).toContain('"Image":"nginx"');
+  },
+);
 
 test("the role deploy sees the variables and errors of its own stack, but no token", async () => {
   const text = await readEverything("deploy");

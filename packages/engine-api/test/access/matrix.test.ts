@@ -176,10 +176,14 @@ test("no handler of the role deploy reaches another stack", async () => {
     const path = about[0].replace("VERSION", String(version)).replace("ONE_OFF", oneOffId);
     const request = `${handler.split(" ")[0]} ${path}`;
     const { status, text } = await users.call("other", request, about[1]);
-    expect(status, `${request} ${text}`).toBe(403);
-    if (!handler.startsWith("HEAD")) {
-      expect(text).toMatch(/user bloggers may not .+\. Nothing changed\. .*administrator/);
-    }
+    // Only a request that names the stack itself is refused. Its objects do not exist for the user.
+    expect([403, 404], `${request} ${text}`).toContain(status);
+    if (handler.startsWith("HEAD")) continue;
+    expect(text, request).toMatch(
+      status === 403
+        ? /user bloggers may not .+\. Nothing changed\. .*administrator/
+        : /not found|No such|no running task/,
+    );
   }
   expect(changes).toBe(0);
 });

@@ -64,7 +64,7 @@ test("changes, commands and refusals are events and lines of the log, with their
     Spec: { Name: "shop", Services: [{ Spec: web("caddy") }] },
     Author: "ada",
   });
-  await users.call("other", "DELETE /services/shop_web");
+  await users.call("other", "DELETE /stacks/shop");
   await users.call("admin", "POST /build?buildargs=private");
   await users.call("read", "GET /services");
   await users.engine.call("DELETE", "/stacks/shop");
@@ -73,7 +73,7 @@ test("changes, commands and refusals are events and lines of the log, with their
     "ci: user exec POST /containers/shop_web.1/exec",
     "ci: user port-forward POST /tasks/shop_web.1/port-forward",
     "ci: stack create shop",
-    "bloggers: user refuse DELETE /services/shop_web",
+    "bloggers: user refuse DELETE /stacks/shop",
     "ada: user request POST /build",
     "undefined: stack remove shop",
     "undefined: service remove shop_web",
@@ -86,7 +86,7 @@ test("changes, commands and refusals are events and lines of the log, with their
     {
       user: "bloggers",
       status: 403,
-      reason: expect.stringContaining("belongs to stack shop") as string,
+      reason: expect.stringContaining("may not change stack shop") as string,
     },
     { user: "ada", request: "POST /build", status: 404 },
   ]);

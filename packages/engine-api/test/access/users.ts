@@ -8,6 +8,7 @@ import { type FakeEngine, openFakeEngine } from "../support/fake-engine.ts";
 
 export const CALLERS = {
   read: { name: "rita", role: "read", stacks: [] },
+  readsShop: { name: "sam", role: "read", stacks: ["shop"] },
   deploy: { name: "ci", role: "deploy", stacks: ["shop"] },
   other: { name: "bloggers", role: "deploy", stacks: ["blog"] },
   previews: { name: "previews", role: "deploy", stacks: ["sh*"] },

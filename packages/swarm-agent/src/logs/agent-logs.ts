@@ -99,7 +99,8 @@ export class AgentLogs implements NodeLogs {
       const origin = logOriginOf(task);
       const isExcepted =
         taken.has(task.id) || task.createdAtMs > (except?.createdAfterMs ?? Infinity);
-      const isPermitted = rights?.stacks.some(({ name }) => name === origin.stack) ?? true;
+      const isPermitted =
+        filterPermittedLogs([{ origin, createdAtMs: task.createdAtMs }], rights).length > 0;
       taken.add(task.id);
       if (isPermitted && !isExcepted && hasLog(task) && selectsLog(search, origin)) {
         sources.push(heldSource(held, store, signal));

@@ -156,15 +156,15 @@ export function withFailureReporting(
  * Applies a user's log permissions. Reusing the name of a removed stack gives no access to its
  * logs.
  */
-export function filterPermittedLogs(
-  logs: readonly RetainedLog[],
+export function filterPermittedLogs<T extends Pick<RetainedLog, "origin" | "createdAtMs">>(
+  logs: readonly T[],
   rights: LogRights | undefined,
-): readonly RetainedLog[] {
+): readonly T[] {
   if (rights === undefined) return logs;
   const since = new Map<unknown, number>(rights.stacks.map(({ name, sinceMs }) => [name, sinceMs]));
   const services = new Set(rights.serviceIds);
-  for (const { origin, keptAtMs } of logs) {
-    if (keptAtMs >= (since.get(origin.stack) ?? Infinity)) services.add(origin.serviceId);
+  for (const { origin, createdAtMs } of logs) {
+    if (createdAtMs >= (since.get(origin.stack) ?? Infinity)) services.add(origin.serviceId);
   }
   return logs.filter(({ origin }) => since.has(origin.stack) && services.has(origin.serviceId));
 }

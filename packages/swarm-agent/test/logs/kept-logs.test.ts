@@ -179,14 +179,19 @@ test("a restart without managers keeps the run that it deletes", async () => {
 });
 
 test("a user reads no other stack, and no service that was removed before the user got the stack", async () => {
-  const { clock, keep, find, held } = await setup();
+  const { clock, keep, keeper, find, held } = await setup();
+  const createdAtMs = failed("former", 1, logOf([])).task().createdAtMs + 1;
+  // These logs are retained after the grant, as on a node that was down.
+  await clock.advance(createdAtMs);
   await keep("former", 1);
+  held.push(failed("stopping", 6, logOf([lineOf("stops")])));
   await keep("present", 2);
   await keep("removed", 3);
-  await clock.advance(1);
-  await keep("removed", 4);
+  await keeper.beforeRemoval(
+    failed("removed", 4, logOf([lineOf("removed 4", 4)]), { createdAtMs }),
+  );
   const rightsOf = (name: string) => ({
-    stacks: [{ name, sinceMs: clock.now() }],
+    stacks: [{ name, sinceMs: createdAtMs }],
     serviceIds: [id("present")],
   });
   expect(await find({ rights: rightsOf("shop") })).toEqual(["present 2", "removed 3", "removed 4"]);

@@ -18,6 +18,7 @@ import { requireObject } from "../require.ts";
 import type { ReadOptions } from "../control/api.ts";
 import { NAME_LENGTH_MAX } from "../control/limits.ts";
 import type { ControlContext, ReadMethods, WriteMethods } from "../control/method.ts";
+import { hideInErrors, readVisible } from "./stack-users.ts";
 
 /** A call of another method of the control API for an authenticated user. */
 export interface CallerCall {
@@ -29,8 +30,8 @@ export interface CallerCall {
 /** Reads on behalf of an authenticated user. */
 export interface CallerReads {
   /**
-   * Runs a read as the user. A plan fails wherever the user's write would. The result is not
-   * redacted.
+   * Runs a read as the user. A plan fails wherever the user's write would. A user of some stacks
+   * sees only those. Secrets in the result are not redacted.
    */
   readAs(call: CallerCall, options?: ReadOptions): Promise<unknown>;
 }
@@ -70,7 +71,10 @@ export function callerReads(
 ): ReadMethods<CallerReads> {
   return {
     readAs: (view, { caller, method, request }, context) =>
-      methodOf(reads, method, context)(view, request as never, { ...context, caller }),
+      readVisible({ method, read: methodOf(reads, method, context), request }, view, {
+        ...context,
+        caller,
+      }),
   };
 }
 
@@ -87,10 +91,8 @@ export function callerWrites(writes: Methods<AnyWrite>): WriteMethods<CallerWrit
         checkParameters(write.request, method, request);
         // Copy only these fields: the other fields of a `User` must not be stored in a deployment.
         const caller = { name, role, stacks };
-        return write.run(
-          { ...context, caller, store: guardStore(context.store, caller) },
-          request as never,
-        );
+        const guarded = { ...context, caller, store: guardStore(context.store, caller) };
+        return hideInErrors(guarded, request, () => write.run(guarded, request as never));
       },
     },
     recordAction: {

@@ -1,6 +1,7 @@
-import type { Annotations, Caller, View } from "@waggle/swarm-state";
+import { type Annotations, type Caller, type View, volumeNamed } from "@waggle/swarm-state";
 import { matchesStack, STACK_LABEL } from "@waggle/swarm-state/internal";
 import { ControlError } from "../errors.ts";
+import { volumeOfAside } from "./set-aside-volumes.ts";
 import { hasMembers } from "./stack-members.ts";
 
 /** The state that a user's write is checked against. */
@@ -75,9 +76,23 @@ export function requireOwner(caller: Caller | undefined, action: string, spec: A
 export function stackOfName({ view, caller }: AccessScope, name: string): string | undefined {
   for (let at = name.lastIndexOf("_"); at > 0; at = name.lastIndexOf("_", at - 1)) {
     const stack = name.slice(0, at);
-    if (ownsStack(caller, stack) || isKnownStack(view, stack)) return stack;
+    if (caller.stacks.some((each) => matchesStack(each, stack)) || isKnownStack(view, stack))
+      return stack;
   }
   return undefined;
+}
+
+/** The stack of a volume: the owner in its pin or its label, or else the owner of its name. */
+export function stackOfVolume(scope: AccessScope, name: string): string | undefined {
+  const pin = volumeNamed(scope.view, name);
+  if (pin?.owner !== undefined) return pin.owner;
+  for (const { description } of scope.view.listBy("node", "volume", name)) {
+    const stack = description?.engine.volumes?.items.find((each) => each.name === name)?.stack;
+    if (stack !== undefined) return stack;
+  }
+  const original = volumeOfAside(name);
+  if (original !== undefined) return stackOfVolume(scope, original);
+  return stackOfName(scope, pin?.replica?.service ?? name);
 }
 
 /** Why the user may not take a name. */
@@ -90,7 +105,7 @@ export function whyForeignName(scope: AccessScope, name: string): string | undef
 }
 
 /** Whether a stack of this name is known, ignoring case, as object names do. */
-function isKnownStack(view: View, name: string): boolean {
+export function isKnownStack(view: View, name: string): boolean {
   const lower = name.toLowerCase();
   return (
     view.byName("stack", name) !== undefined ||

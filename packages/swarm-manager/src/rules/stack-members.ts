@@ -44,6 +44,14 @@ export function stackExists(view: View, name: string): boolean {
   return findStack(view, name) !== undefined || hasMembers(view, name);
 }
 
+/** Whether the stack has services or is getting its first ones, and is not being removed. */
+export function isRunningStack(view: View, name: string): boolean {
+  const stack = findStack(view, name);
+  if (stack?.isRemoving === true) return false;
+  const hasServices = view.countBy("service", "label", `${STACK_LABEL}=${name}`) > 0;
+  return hasServices || stack?.deployment.state === "deploying";
+}
+
 /** Finds a stack by exact name. Unlike other names, it is also a label value, so case matters. */
 export function findStack(view: View, name: string): Stack | undefined {
   const stack = view.byName("stack", name);

@@ -1,8 +1,8 @@
 import { InvalidArgumentError, Option } from "commander";
-import type { Client, InvitationJson, UserJson, UserRightsJson, WhoAmIJson } from "@waggle/client";
+import type { InvitationJson, UserJson, UserRightsJson, WhoAmIJson } from "@waggle/client";
 import { type CliIo, type FormatOptions, print } from "../../io/cli-io.ts";
 import { describeUser } from "../../io/describe.ts";
-import { ago, byName, counted, describeError, formatAge } from "../../io/output.ts";
+import { ago, byName, formatAge } from "../../io/output.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
 import { readDurationMs } from "../arguments.ts";
 import type { CliCommand } from "../context.ts";
@@ -10,6 +10,8 @@ import type { CliCommand } from "../context.ts";
 interface RightsOptions {
   readonly role?: UserRightsJson["Role"];
   readonly stack: readonly string[];
+  readonly allStacks?: boolean;
+  readonly inherit?: boolean;
 }
 
 interface InviteOptions extends FormatOptions {
@@ -18,9 +20,11 @@ interface InviteOptions extends FormatOptions {
   readonly revoke?: boolean;
 }
 
-type AddOptions = Required<RightsOptions> & InviteOptions;
+type AddOptions = RightsOptions & Required<Pick<RightsOptions, "role">> & InviteOptions;
 
 const NAME = "name of the user";
+const INHERIT =
+  "give the user the variables, volumes and logs that removed stacks of these names have left";
 
 /** `user add | invite | ls | update | rm`, and `whoami` */
 export function addUserCommands(program: CliCommand, io: CliIo): void {
@@ -34,14 +38,15 @@ export function addUserCommands(program: CliCommand, io: CliIo): void {
     .addOption(roleOption().makeOptionMandatory())
     .listOption(
       "--stack <name>",
-      "stack that a user with the deploy role may change, or a pattern such as 'shop-pr-*' (repeatable)",
+      "limit the user to this stack, or to a pattern such as 'shop-pr-*' (repeatable)",
     )
+    .flag("--inherit", INHERIT)
     .addOption(expiresOption())
     .formatOption()
     .clientAction(async (client, Name: string, options: AddOptions) => {
-      const user = { Name, Role: options.role, Stacks: options.stack, Validity: options.expires };
+      const { role: Role, stack: Stacks, inherit: Inherit, expires: Validity } = options;
+      const user = { Name, Role, Stacks, Inherit, Validity };
       printInvitation(await client.users.create(user), options, io);
-      await mentionVariables(client, Name, options.stack, io);
     });
   group
     .subcommand("invite", "print a new invitation, for another machine or after a lost key")
@@ -68,14 +73,21 @@ function addChangeCommands(group: CliCommand, io: CliIo): void {
     .subcommand("update", "change a user's role or stacks, effective immediately")
     .argument("<user>", NAME)
     .addOption(roleOption())
-    .listOption("--stack <name>", "replace the list of stacks for the deploy role (repeatable)")
-    .clientAction(async (client, name: string, { role, stack }: RightsOptions) => {
-      if (role === undefined && stack.length === 0) {
+    .listOption("--stack <name>", "replace the list of stacks (repeatable)")
+    .addOption(
+      new Option("--all-stacks", "let a user with the read role see the whole swarm").conflicts(
+        "stack",
+      ),
+    )
+    .flag("--inherit", INHERIT)
+    .clientAction(async (client, name: string, options: RightsOptions) => {
+      const { role, stack, allStacks = false, inherit: Inherit } = options;
+      const setsStacks = allStacks || stack.length > 0;
+      if (role === undefined && !setsStacks) {
         throw new InvalidArgumentError("add --role or --stack.");
       }
-      const rights = { ...(role && { Role: role }), ...(stack.length > 0 && { Stacks: stack }) };
+      const rights = { ...(role && { Role: role }), ...(setsStacks && { Stacks: stack }), Inherit };
       io.out(`${describeUser(await client.users.update(name, rights))}\n`);
-      await mentionVariables(client, name, stack, io);
     });
   group
     .removeCommand("remove a user, and close their connections")
@@ -86,44 +98,9 @@ function addChangeCommands(group: CliCommand, io: CliIo): void {
     });
 }
 
-/**
- * Points out the stored variables of stacks given to a user. Variables outlive their stack, so a
- * reused name may expose another team's passwords.
- */
-async function mentionVariables(
-  { variables }: Client,
-  user: string,
-  stacks: readonly string[],
-  io: CliIo,
-): Promise<void> {
-  for (const stack of new Set(stacks)) {
-    if (stack.endsWith("*")) {
-      io.err(
-        `${user} can read the stored variables, and delete the volumes, of all stacks that match ${stack}.\n`,
-      );
-      continue;
-    }
-    const subject = `${user} can read the stored variables of ${stack}`;
-    const list = `\`swarm-node env ls -p ${stack}\``;
-    try {
-      const { length } = await variables.list(stack);
-      if (length > 0) {
-        io.err(
-          `${subject}: ${list} lists ${counted(length, "name")}. If they belong to an earlier stack of this name, delete them: \`swarm-node env rm --all -p ${stack}\`.\n`,
-        );
-      }
-    } catch (error) {
-      // The stack was granted, so only warn.
-      io.err(
-        `${subject}, if it has any. See ${list}. This command could not list them: ${describeError(error)}\n`,
-      );
-    }
-  }
-}
-
 function roleOption(): Option {
   const description =
-    "read: view the swarm; deploy: also change selected stacks; admin: full access";
+    "read: view the swarm, or selected stacks; deploy: view and change selected stacks; admin: full access";
   return new Option("--role <role>", description).choices(["read", "deploy", "admin"]);
 }
 

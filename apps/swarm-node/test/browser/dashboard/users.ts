@@ -32,10 +32,7 @@ function offers(page: Page): Promise<string[]> {
   return page.locator("main :is(button, .tabs a)").allInnerTexts();
 }
 
-/**
- * Users on other machines. They need the stack of the earlier cases. The first user stays, and
- * keeps the port open.
- */
+/** Users on other machines. They need the stack of the earlier cases. */
 export const userCases: Cases = (stage) => {
   test("the role deploy changes only its stack, with its name, until it loses the role", async () => {
     const { swarm, web } = stage();
@@ -46,8 +43,9 @@ export const userCases: Cases = (stage) => {
       Labels: { "com.docker.stack.namespace": "shop" },
     });
     const { page, open, button, confirm, see } = await signIn(stage(), "dora", "deploy");
-    await open(`services/${web}`, "web");
-    expect(await offers(page)).toEqual(["Tasks", "Spec"]);
+    await open("services", "Services");
+    await page.getByRole("link", { name: "cache" }).waitFor();
+    expect(await page.locator(`a[href*="${web}"]`).count()).toBe(0);
     await open("stacks/shop", "shop");
     expect(await offers(page)).toEqual(expect.arrayContaining(["Roll back", "Logs"]));
     await page.getByRole("link", { name: "cache" }).click();
@@ -78,7 +76,8 @@ export const userCases: Cases = (stage) => {
     await open(`nodes/${await swarm.nodeIdOf(worker)}`, "worker-1");
     await see("Platform");
     expect(await offers(page)).toEqual([]);
-    await (await swarm.api()).users.remove("rita");
+    // The port closes with the last user.
+    for (const name of ["dora", "rita"]) await (await swarm.api()).users.remove(name);
     await see("This page needs its link");
   });
 };

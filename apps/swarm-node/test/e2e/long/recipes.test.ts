@@ -151,7 +151,7 @@ describe("docs/recipes", { tags: ["engines", "sshd", "nft", "conntrack", ...prog
     );
     const refusal = (...words: string[]) =>
       laptop.run(["port-forward", ...words], { env }).catch(String);
-    expect(await refusal("blog_web", ":80")).toContain("belongs to stack blog");
+    expect(await refusal("blog_web", ":80")).toContain("no running task has the name blog_web");
     expect(await refusal("orders_host", ":81")).toContain("because it has the network host");
     await expect(laptop.run(["port-forward", "orders_host", ":22"])).rejects.toThrow(
       "does not listen on TCP port 22. It listens on 81.",

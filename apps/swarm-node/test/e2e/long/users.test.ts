@@ -112,21 +112,33 @@ test("an administrator deploys a folder, and runs a command with input", async (
   expect(output).toBe("uploaded\ntyped");
 });
 
-test("the dashboard has the role of the link's user, until the user loses a right", async () => {
+test("the dashboard has the rights of the link's user, until the user loses one", async () => {
   const link = await run(["--context=ci", "dashboard"]);
   const { ID } = await first.client.services.inspect("blog_web");
+  /** Follows the live stream until it has the state and the recent events. */
+  const watch = async () => {
+    const live = await browse(link, "GET", "/live");
+    let messages = "";
+    live.on("data", (chunk) => (messages += String(chunk))).on("error", () => undefined);
+    await expect.poll(() => messages).toContain('"changes"');
+    return { live, messages };
+  };
+  const own = await watch();
+  expect(own.messages).toContain('"caller":{"name":"ci","role":"deploy","stacks":["shop"]}');
+  expect((await browse(link, "GET", `/api/services/${ID}`)).statusCode).toBe(404);
+  const pages = ["/risks", `/history/${ID}`, `/storage/${ID}`, "/api/swarm/status"];
+  const seen = await Promise.all(pages.map(async (path) => text(await browse(link, "GET", path))));
+  expect(own.messages + seen.join()).not.toMatch(new RegExp(`blog|${ID}`));
+
+  await run(["user", "update", "ci", "--role=read", "--stack=blog"]);
+  await expect.poll(() => own.live.destroyed).toBe(true);
   const service = await text(await browse(link, "GET", `/api/services/${ID}`));
   expect(service).toContain("blog_web");
   expect(service).not.toContain("KEY=secret");
   expect((await browse(link, "GET", `/api/services/${ID}/logs?stdout=1`)).statusCode).toBe(403);
-  const live = await browse(link, "GET", "/live");
-  let messages = "";
-  live.on("data", (chunk) => (messages += String(chunk))).on("error", () => undefined);
-  await expect.poll(() => messages).toContain('"complete"');
-  expect(messages).toContain('"caller":{"name":"ci","role":"deploy","stacks":["shop"]}');
+  const { messages } = await watch();
+  expect(messages).toContain("blog_web");
   expect(messages).not.toContain("setInterval");
-  await first.client.users.update("ci", { Role: "read" });
-  await expect.poll(() => live.destroyed).toBe(true);
 });
 
 /** The manager that a context uses now. */
@@ -157,14 +169,24 @@ test("a removal at another manager ends a session of the user, and the link", as
   expect((await browse(link, "GET", "/live")).statusCode).toBe(401);
 });
 
-test("giving a stack to a user mentions its stored variables", async () => {
+test("a user gets the variables of a removed stack only with --inherit", async () => {
   await swarmNode(first, "env", "set", "-p", "earlier", "KEY=hunter2");
-  for (const command of ["add ann --role deploy", "update ann"]) {
-    const args = `user ${command} --stack earlier --stack fresh --context ada`.split(" ");
-    const { stderr } = await start(args).result;
-    expect(stderr).toMatch(/ann can read the stored variables of earlier.*env rm --all -p earlier/);
-    expect(stderr).not.toMatch(/hunter2|variables of fresh/);
-  }
+  const label = "--label=com.docker.stack.namespace=earlier";
+  await swarmNode(
+    first,
+    "service",
+    "create",
+    "--name=earlier_web",
+    label,
+    "--replicas=0",
+    "--detach",
+    "process",
+    "true",
+  );
+  await swarmNode(first, "stack", "rm", "earlier", "--yes");
+  const add = "user add ann --role deploy --stack earlier --context ada".split(" ");
+  expect((await start(add).result).stderr).toMatch(/--inherit.*env rm --all -p earlier/);
+  await run([...add, "--inherit"]);
 });
 
 test("a context works after a rotation of the root, and when its manager has died", async () => {

@@ -8,6 +8,8 @@ export interface AuthenticatedClient {
   readonly caller?: Caller;
   /** The swarm token, if the request had that one. */
   readonly token?: string;
+  /** Aborts just before the response is closed because the token has ended. */
+  readonly revoked?: AbortSignal;
   /** Request options for calling the Engine API with this client's rights. */
   readonly api: Pick<ClientRequestArgs, "socketPath" | "agent" | "createConnection">;
 }

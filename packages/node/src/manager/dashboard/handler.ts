@@ -2,6 +2,7 @@ import type { IncomingMessage, RequestListener, ServerResponse } from "node:http
 import { extname } from "node:path";
 import type { Endpoint, ResponseBody } from "@waggle/client/internal/endpoints";
 import { EngineApiError, isEngineApiError } from "@waggle/engine-api";
+import { visibleView } from "@waggle/swarm-manager/internal";
 import { hasEnded, type SwarmStore, type Task } from "@waggle/swarm-state";
 import { messageOf } from "../../base/errors.ts";
 import { pageEndpoints } from "./endpoints.ts";
@@ -105,14 +106,19 @@ class Handler {
       if (isGet && url.pathname === pageEndpoints.streamState.path) {
         await this.#streamLive(response, client);
       } else if (isGet && url.pathname === pageEndpoints.getRisks.path) {
-        sendJson(response, 200, await readRisks(this.#options.manager.store, client.caller));
+        sendJson(response, 200, await readRisks(this.#storeOf(client), client.caller));
       } else await this.#route({ request, response, url }, client);
     }
   }
 
+  /** The state that the client sees. Endpoints read no other. */
+  #storeOf({ caller }: AuthenticatedClient): Pick<SwarmStore, "view"> {
+    return { view: () => visibleView(this.#options.manager.store.view(), caller) };
+  }
+
   async #route({ request, response, url }: Exchange, client: AuthenticatedClient): Promise<void> {
-    const { manager } = this.#options;
-    const viewer = (): Viewer => ({ caller: client.caller, view: manager.store.view() });
+    const store = this.#storeOf(client);
+    const viewer = (): Viewer => ({ caller: client.caller, view: store.view() });
     const [, name = "", id = "", last = ""] = /^\/(\w+)\/(\w+)(\/input)?$/.exec(url.pathname) ?? [];
     const endpoint = Object.values<Endpoint>(pageEndpoints).find(
       ({ method, path }) => method === request.method && path === `/${name}/:id${last}`,
@@ -121,7 +127,7 @@ class Handler {
       sendJson(response, 200, body);
     switch (endpoint) {
       case pageEndpoints.getTaskHistory: {
-        const { ended, versions } = await readHistory(manager.store, id);
+        const { ended, versions } = await readHistory(store, id);
         const visible = (rows: readonly TaskRow[]) => rows.map((row) => visibleTask(row, viewer()));
         respond(pageEndpoints.getTaskHistory, {
           ended: visible(ended),
@@ -130,13 +136,13 @@ class Handler {
         break;
       }
       case pageEndpoints.listRevisions: {
-        const all = await readRevisions(manager.store, id);
+        const all = await readRevisions(store, id);
         const visible = all.map((row) => visibleDetails(row, id, viewer()));
         respond(pageEndpoints.listRevisions, visible);
         break;
       }
       case pageEndpoints.getStorage:
-        respond(pageEndpoints.getStorage, await readStorage(manager.store, id));
+        respond(pageEndpoints.getStorage, await readStorage(store, id));
         break;
       case pageEndpoints.startTerminal:
         await this.#terminals.start(id, response, client);
@@ -152,7 +158,7 @@ class Handler {
 
   async #streamLive(
     response: ServerResponse,
-    { token, caller }: AuthenticatedClient,
+    { token, caller, revoked }: AuthenticatedClient,
   ): Promise<void> {
     if (this.#liveStreams >= LIVE_STREAMS_MAX) {
       throw new EngineApiError(
@@ -163,7 +169,8 @@ class Handler {
     const { manager, nodeId, port } = this.#options;
     this.#liveStreams += 1;
     try {
-      await new LiveStream(response, { manager, server: { nodeId, port }, token, caller }).run();
+      const server = { nodeId, port };
+      await new LiveStream(response, { manager, server, token, caller, revoked }).run();
     } finally {
       this.#liveStreams -= 1;
     }

@@ -1,10 +1,17 @@
 import { EventEmitter, once } from "node:events";
 import type { ServerResponse } from "node:http";
-import { mayComplete } from "@waggle/swarm-state/internal";
+import { Sight, visibleView } from "@waggle/swarm-manager/internal";
+import { isStackUser, mayComplete } from "@waggle/swarm-state/internal";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import type { DashboardSource } from "./options.ts";
 import type { LiveMessage, Rows, Server } from "./protocol.ts";
-import { type Caller, type ChangeEvent, hasEnded } from "@waggle/swarm-state";
+import {
+  type Caller,
+  type ChangeEvent,
+  hasEnded,
+  type SwarmObject,
+  type View,
+} from "@waggle/swarm-state";
 import { inBatches } from "./in-batches.ts";
 import { LIVE_BACKLOG_MAX, ROWS_PER_BATCH } from "./limits.ts";
 import { RecentChanges } from "./recent-changes.ts";
@@ -31,6 +38,8 @@ export interface LiveOptions {
   readonly token?: string | undefined;
   /** The page offers only what this user may do. Absent: an administrator. */
   readonly caller?: Caller | undefined;
+  /** Aborts when a user's token ends. */
+  readonly revoked?: AbortSignal | undefined;
 }
 
 /**
@@ -52,11 +61,12 @@ export class LiveStream {
 
   /** Resolves when the stream has ended. */
   async run(): Promise<void> {
-    const { manager, server, caller } = this.#options;
+    const { manager, server, caller, revoked } = this.#options;
     const { signal } = this.#ended;
     if (this.#response.destroyed) return;
     this.#response.once("close", () => this.#ended.abort());
     this.#response.writeHead(200, { "Content-Type": "text/event-stream" });
+    revoked?.addEventListener("abort", () => this.#expire(), { signal });
     const unsubscribe = manager.store.subscribe((event) => this.#recordChanges(event));
     const heartbeat = setInterval(() => this.#writeLeader(), LIVE_HEARTBEAT_MS);
     try {
@@ -82,8 +92,13 @@ export class LiveStream {
   }
 
   #recordChanges({ changes, restored }: ChangeEvent): void {
-    for (const { object } of changes) {
+    const sees = this.#createFilter();
+    for (const change of changes) {
+      const { object } = change;
       const { kind, id } = object;
+      // An object that leaves the user's stacks is sent as deleted.
+      const previous = change.type === "delete" ? undefined : change.previous;
+      if (!sees(object) && !(previous && sees(previous))) continue;
       if (kind === "node" || kind === "service" || kind === "stack" || kind === "task") {
         this.#changed.set(id, kind);
       }
@@ -101,20 +116,38 @@ export class LiveStream {
     if (this.#changed.size > 0) this.#events.emit("change");
   }
 
+  #createFilter(): (object: SwarmObject) => boolean {
+    const { manager, caller } = this.#options;
+    if (!isStackUser(caller)) return () => true;
+    const sight = new Sight(manager.store.view(), caller);
+    // The page may have a task that was hidden when its service was removed.
+    return (object) =>
+      object.kind === "task" ? sight.seesMember(object.service) : sight.sees(object);
+  }
+
+  /** The state that the page sees. */
+  #view(): View {
+    return visibleView(this.#options.manager.store.view(), this.#options.caller);
+  }
+
   #checkToken(): void {
     const { manager, token } = this.#options;
-    if (token === undefined || tokenOf(manager.store.view()) === token) return;
+    if (token !== undefined && tokenOf(manager.store.view()) !== token) this.#expire();
+  }
+
+  /** Sends the last message at once: the port closes with the removal of the last user. */
+  #expire(): void {
     this.#write({ type: "expired" });
+    this.#response.end();
     this.#ended.abort();
   }
 
   async #sendState(): Promise<void> {
-    const { store } = this.#options.manager;
     for (const kind of ["service", "stack", "node", "task"] as const) {
-      for await (const batch of inBatches((after) => store.view().list(kind, after))) {
-        const rows = emptyRows();
+      for await (const batch of inBatches((after) => this.#view().list(kind, after))) {
+        const [rows, view] = [emptyRows(), this.#view()];
         for (const object of batch) {
-          if (object.kind !== "task" || !hasEnded(object)) addRow(rows, object, store.view());
+          if (object.kind !== "task" || !hasEnded(object)) addRow(rows, object, view);
         }
         await this.#sendRows(rows);
       }
@@ -132,7 +165,8 @@ export class LiveStream {
   }
 
   async #followEvents(): Promise<never> {
-    const recent = new RecentChanges(this.#options.manager.monitor.events.history);
+    const { manager, caller } = this.#options;
+    const recent = new RecentChanges(manager.monitor.events.history, caller);
     for (;;) {
       const changes = recent.read();
       if (changes.length > 0) await this.#send({ type: "changes", changes });
@@ -149,7 +183,7 @@ export class LiveStream {
   }
 
   async #sendChanges(): Promise<void> {
-    const view = this.#options.manager.store.view();
+    const view = this.#view();
     const rows = emptyRows();
     let count = 0;
     for (const [id, kind] of this.#changed) {
@@ -164,10 +198,10 @@ export class LiveStream {
   }
 
   #sendRows(rows: Rows): Promise<void> {
-    const { manager, caller } = this.#options;
+    const { caller } = this.#options;
     return this.#send({
       type: "rows",
-      ...visibleRows(rows, { caller, view: manager.store.view() }),
+      ...visibleRows(rows, { caller, view: this.#view() }),
     });
   }
 
@@ -187,6 +221,7 @@ export class LiveStream {
   }
 
   #write(message: LiveMessage): boolean {
+    if (this.#response.writableEnded) return true;
     return this.#response.write(`data: ${JSON.stringify(message)}\n\n`);
   }
 }

@@ -1,4 +1,5 @@
 import type { EventHistory, SwarmEvent } from "@waggle/engine-api";
+import type { Caller } from "@waggle/swarm-state";
 import { RECENT_CHANGES_MAX } from "./limits.ts";
 import type { ChangeRow } from "./protocol.ts";
 
@@ -29,10 +30,12 @@ const FAILOVERS: Readonly<Record<string, string>> = {
  * from its rows.
  */
 export class RecentChanges {
-  readonly #history: Pick<EventHistory, "after">;
+  readonly #history: Pick<EventHistory, "after" | "visibleTo">;
+  readonly #caller: Caller | undefined;
   #readUntilUs = 0;
 
-  constructor(history: Pick<EventHistory, "after">) {
+  constructor(history: Pick<EventHistory, "after" | "visibleTo">, caller?: Caller) {
+    this.#caller = caller;
     this.#history = history;
   }
 
@@ -43,7 +46,7 @@ export class RecentChanges {
     const changes: ChangeRow[] = [];
     for (const event of events.toReversed()) {
       const text = textOf(event);
-      if (text === undefined) continue;
+      if (text === undefined || !this.#history.visibleTo(this.#caller, event)) continue;
       const { timeUs, type: kind, id, attributes } = event;
       const { user, state, failed, "state.new": node, "updatestate.new": update } = attributes;
       const isProblem =

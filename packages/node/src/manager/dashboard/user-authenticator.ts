@@ -38,17 +38,24 @@ export function createUserAuthenticator({
       const token = readUserToken(manager.store.view(), given);
       if (token === undefined || token.expiresAtMs <= clock.now()) throw invalidToken();
       const caller = await sessions.resolveCaller(token);
-      const close = (): void => void response.destroy();
+      const revoked = new AbortController();
+      const close = (isRevoked: boolean): void => {
+        if (isRevoked) revoked.abort();
+        response.destroy();
+      };
       if (!response.destroyed) {
         response.once("close", sessions.open(token, close));
-        response.once("close", clock.setTimer(token.expiresAtMs - clock.now(), close));
+        response.once(
+          "close",
+          clock.setTimer(token.expiresAtMs - clock.now(), () => close(true)),
+        );
       }
       const createConnection = (): Socket => {
         const [near, far] = socketPair();
         api.serveConnection(far, () => caller);
         return near;
       };
-      return { caller, api: { createConnection } };
+      return { caller, revoked: revoked.signal, api: { createConnection } };
     },
   };
 }

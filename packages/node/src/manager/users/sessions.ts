@@ -1,6 +1,6 @@
 import { EngineApiError } from "@waggle/engine-api";
 import { type Caller, ROLES, type SwarmStore, type View } from "@waggle/swarm-state";
-import { type PeriodicWork, runPeriodically } from "@waggle/swarm-state/internal";
+import { isStackUser, type PeriodicWork, runPeriodically } from "@waggle/swarm-state/internal";
 import { type Clock, withUnrefTimers } from "../../base/clock.ts";
 import type { Logger } from "../../base/logger.ts";
 import { SESSIONS_PER_USER_MAX } from "./limits.ts";
@@ -29,7 +29,7 @@ export interface SessionSource {
 
 interface Session extends Credential {
   caller: Caller;
-  readonly close: () => void;
+  readonly close: (isRevoked: boolean) => void;
 }
 
 export const UNKNOWN_KEY =
@@ -74,10 +74,11 @@ export class UserSessions {
   }
 
   /**
-   * Calls `close` when the user loses a right, or the quorum is lost. Returns a cancel function.
+   * Calls `close` when the user loses a right, or the quorum is lost. Its argument says whether
+   * the credential has ended. Returns a cancel function.
    * @throws EngineApiError 401, 429
    */
-  open(credential: Credential, close: () => void): () => void {
+  open(credential: Credential, close: Session["close"]): () => void {
     const caller = requireCaller(this.#manager.store.view(), credential);
     const own = [...this.#open].filter(({ userId }) => userId === credential.userId);
     if (own.length >= SESSIONS_PER_USER_MAX) {
@@ -117,7 +118,7 @@ export class UserSessions {
     for (const session of this.#open) {
       const caller = findCaller(view, session);
       if (caller !== undefined && hasAllRightsOf(caller, session.caller)) session.caller = caller;
-      else this.#end(session);
+      else this.#end(session, caller === undefined);
     }
   }
 
@@ -125,9 +126,9 @@ export class UserSessions {
     for (const session of this.#open) this.#end(session);
   }
 
-  #end(session: Session): void {
+  #end(session: Session, isRevoked = false): void {
     this.#open.delete(session);
-    session.close();
+    session.close(isRevoked);
   }
 }
 
@@ -144,6 +145,7 @@ function requireCaller(view: View, credential: Credential): Caller {
 }
 
 function hasAllRightsOf(caller: Caller, other: Caller): boolean {
-  if (caller.role !== other.role) return ROLES.indexOf(caller.role) > ROLES.indexOf(other.role);
-  return other.stacks.every((stack) => caller.stacks.includes(stack));
+  if (ROLES.indexOf(caller.role) < ROLES.indexOf(other.role)) return false;
+  if (!isStackUser(caller)) return true;
+  return isStackUser(other) && other.stacks.every((stack) => caller.stacks.includes(stack));
 }

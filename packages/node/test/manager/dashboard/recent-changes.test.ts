@@ -6,7 +6,10 @@ import { RecentChanges } from "../../../src/manager/dashboard/recent-changes.ts"
 function record() {
   const events: SwarmEvent[] = [];
   return {
-    recent: new RecentChanges({ after: (us) => events.filter(({ timeUs }) => timeUs > us) }),
+    recent: new RecentChanges({
+      after: (us) => events.filter(({ timeUs }) => timeUs > us),
+      visibleTo: (_caller, event) => event,
+    }),
     add: (kind: string, attributes: SwarmEvent["attributes"]): void => {
       const [type = "", action = ""] = kind.split(" ");
       events.push({ timeUs: events.length + 1, type, action, id: "id", attributes });

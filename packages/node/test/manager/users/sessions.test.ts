@@ -39,6 +39,7 @@ const change = (more: Rights) =>
 
 test.each<[string, Rights]>([
   ["its role", { role: "read", stacks: [] }],
+  ["its role, but not its stack", { role: "read" }],
   ["a stack", { stacks: ["blog"] }],
   ["its key", { keys: [] }],
 ])("a connection is closed when its user loses %s", async (_what, more) => {
@@ -53,9 +54,19 @@ test("a connection stays when its user gets a right, and is closed when that is 
   expect(close).toHaveBeenCalledOnce();
 });
 
+test.each<Rights>([{ stacks: ["shop"] }, { role: "deploy", stacks: ["shop"] }])(
+  "a reader of the whole swarm is closed when it is limited to %j",
+  async (more) => {
+    await change({ role: "read", stacks: [] });
+    sessions.open(credential, close.mockClear());
+    await change(more);
+    expect(close).toHaveBeenCalledExactlyOnceWith(false);
+  },
+);
+
 test("a removed user is closed and refused", async () => {
   await store.update((tx) => tx.delete("user", credential.userId));
-  expect(close).toHaveBeenCalledOnce();
+  expect(close).toHaveBeenCalledExactlyOnceWith(true);
   await expect(sessions.resolveCaller(credential)).rejects.toMatchObject({ status: 401 });
 });
 

@@ -7,7 +7,7 @@ import type {
   UpdateStatus,
   View,
 } from "@waggle/swarm-state";
-import { readRouteLabels, targetPortsOf } from "@waggle/swarm-state/internal";
+import { readRouteLabels, STACK_LABEL, targetPortsOf } from "@waggle/swarm-state/internal";
 import {
   flag,
   integer,
@@ -36,6 +36,7 @@ import { validateRoutes } from "../../rules/routes/validate.ts";
 import { changedJobFields, newJobFields } from "../../rules/schedules/job-fields.ts";
 import { isScheduled } from "../../rules/schedules/labels.ts";
 import { validateTimes } from "../../rules/schedules/occurrences.ts";
+import { claimVariables } from "../../rules/variables.ts";
 import type { CoreReads, CoreWrites } from "../api.ts";
 import { validateFailover } from "../validate/failover.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
@@ -147,6 +148,7 @@ export function writeNewService(
   validateRoutes(tx, spec, { serviceId: id, stack });
   // A deployment was checked as a whole, unless it is a rollback, which must not be refused.
   if (stack === undefined) refuseBypasses(spec);
+  claimVariables(tx, spec.labels[STACK_LABEL] ?? "");
   tx.create<Service>({
     kind: "service",
     id,

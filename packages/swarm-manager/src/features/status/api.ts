@@ -74,7 +74,7 @@ export interface SwarmStatus {
 export interface StatusReads {
   /**
    * The status of the swarm, or of one stack in it. With `seenVersion: 0`, it also responds without
-   * a quorum, and reports that as a problem. A user with the role `deploy` gets only its stacks.
+   * a quorum, and reports that as a problem. A user of some stacks gets only those.
    * @throws ControlError `not-found` for an unknown stack.
    */
   getStatus(

@@ -1,13 +1,14 @@
 // What one status covers, and what it is computed from.
 import type { Annotations, Caller, Service } from "@waggle/swarm-state";
 import type { View } from "@waggle/swarm-state";
-import { isOneOff, STACK_LABEL } from "@waggle/swarm-state/internal";
+import { isOneOff, isStackUser, seesStack, STACK_LABEL } from "@waggle/swarm-state/internal";
 import type { ManagerView } from "../../control/api.ts";
 import { ControlError } from "../../errors.ts";
 import type { ExplainContext } from "../../explain/context.ts";
 import type { FailingWork } from "../../loop/reconcilers.ts";
-import { ownsStack, permissionDenied } from "../../rules/ownership.ts";
+import { permissionDenied } from "../../rules/ownership.ts";
 import { findStack, hasMembers, membersOf } from "../../rules/stack-members.ts";
+import { visibleView } from "../users/view/visible-view.ts";
 
 /** What this manager knows beyond the replicated state. */
 interface LiveFacts {
@@ -47,7 +48,7 @@ export interface Scope {
 /** @throws ControlError `not-found`, `permission-denied` */
 export function scopeOf(view: View, { stack, caller }: StatusRequest): Scope {
   const role = caller?.role ?? "admin";
-  const maySee = (name: string): boolean => caller?.role !== "deploy" || ownsStack(caller, name);
+  const maySee = (name: string): boolean => seesStack(caller, name);
   if (stack !== undefined) {
     if (caller !== undefined && !maySee(stack)) {
       throw permissionDenied(caller, `see the status of stack ${stack}`);
@@ -57,11 +58,14 @@ export function scopeOf(view: View, { stack, caller }: StatusRequest): Scope {
     }
   }
   const includes = (name: string): boolean => maySee(name) && name === (stack ?? name);
-  const all = stack === undefined ? [...view.list("service")] : membersOf(view, "service", stack);
+  const all =
+    stack === undefined
+      ? [...visibleView(view, caller).list("service")]
+      : membersOf(view, "service", stack);
   return {
     stack,
     services: all.filter(({ spec }) => !isOneOff(spec) && includes(stackNameOf(spec))),
-    isWholeSwarm: stack === undefined && role !== "deploy",
+    isWholeSwarm: stack === undefined && !isStackUser(caller),
     role,
     includes,
   };

@@ -14,15 +14,25 @@ export interface UserReads {
 
 /** Writes of users. `name` is the complete name of a user, in any case. */
 export interface UserWrites {
-  createUser(request: Caller & { readonly invitation: NewInvitation }): Promise<User>;
   /**
-   * Updates a user. Omitted fields are unchanged, except that a user keeps stacks only with the
-   * role `deploy`.
+   * Fails with `failed-precondition` if a removed stack has left variables, volumes or secrets
+   * under one of the user's names, unless `inherits` gives them to the user.
+   */
+  createUser(
+    request: Caller & {
+      readonly invitation: NewInvitation;
+      readonly inherits?: boolean | undefined;
+    },
+  ): Promise<User>;
+  /**
+   * Updates a user. Omitted fields are unchanged, except that an administrator has no stacks. New
+   * stacks are checked as in `createUser`.
    */
   updateUser(request: {
     readonly name: string;
     readonly role?: Role | undefined;
     readonly stacks?: readonly string[] | undefined;
+    readonly inherits?: boolean | undefined;
   }): Promise<User>;
   /** Replaces the user's invitation. `revokesKeys` also removes all keys that the user has. */
   inviteUser(request: {

@@ -1,6 +1,13 @@
 import { ROLES } from "@waggle/swarm-state";
-import type { Caller, Transaction, User, UserInvitation, View } from "@waggle/swarm-state";
-import { invitedUser, userWithKey } from "@waggle/swarm-state/internal";
+import type {
+  Caller,
+  SwarmStore,
+  Transaction,
+  User,
+  UserInvitation,
+  View,
+} from "@waggle/swarm-state";
+import { invitedUser, swarmStateVersion, userWithKey } from "@waggle/swarm-state/internal";
 import {
   flag,
   list,
@@ -11,10 +18,12 @@ import {
   userSchema,
 } from "@waggle/swarm-state/schema";
 import { requireCertificates } from "../../authority/secured-cluster.ts";
+import { managersTooOld } from "../../control/managers-too-old.ts";
 import type { ControlContext, ReadMethods, WriteMethods } from "../../control/method.ts";
 import { validateName } from "../../control/validate/values.ts";
 import { ControlError, invalid, precondition } from "../../errors.ts";
 import { anyText } from "../../requests.ts";
+import { checkGrant, forgetUploads, type Grant, grantTimes } from "./grants.ts";
 import { INVITATION_VALIDITY_MS_MAX, USER_KEYS_MAX, USER_STACKS_MAX, USERS_MAX } from "./limits.ts";
 import type { NewInvitation, UserReads, UserWrites } from "./api.ts";
 
@@ -23,8 +32,11 @@ type Request<Name extends keyof UserWrites> = Parameters<UserWrites[Name]>[0];
 const USER_NAME = /^[a-z\d][\w.@-]{0,62}$/i;
 const STACK_PATTERN = /^[a-z\d][\w-]{0,61}\*$/i;
 
+const READ_STACKS_VERSION = 22;
+
 const role = oneOf(ROLES);
 const stacks = list(anyText, Infinity);
+const inherits = optional(flag);
 const invitation = record<NewInvitation>({ secretHash: anyText, validityMs: number() });
 
 export const userReads: ReadMethods<UserReads> = {
@@ -33,9 +45,10 @@ export const userReads: ReadMethods<UserReads> = {
 
 export const userWrites: WriteMethods<UserWrites> = {
   createUser: {
-    request: record<Request<"createUser">>({ name: anyText, role, stacks, invitation }),
+    request: record<Request<"createUser">>({ name: anyText, role, stacks, invitation, inherits }),
     answer: userSchema,
     run: async (context, request) => {
+      await prepare(context.store, (view) => creation(view, request));
       await context.store.update((tx) => create(tx, request, context));
       return requireUser(context.store.view(), request.name);
     },
@@ -45,14 +58,15 @@ export const userWrites: WriteMethods<UserWrites> = {
       name: anyText,
       role: optional(role),
       stacks: optional(stacks),
+      inherits,
     }),
     answer: userSchema,
     run: async ({ store }, request) => {
+      await prepare(store, (view) => change(view, request));
       await store.update((tx) => {
-        const user = requireUser(tx, request.name);
-        const { role = user.role, stacks = role === "deploy" ? user.stacks : [] } = request;
-        const rights = rightsOf({ role, stacks });
-        tx.update({ ...user, ...rights, addedStacks: addedStacksOf(tx, user, rights.stacks) });
+        const grant = change(tx, request);
+        checkGrant(tx, grant);
+        tx.update({ ...grant.before, ...grant.after, addedStacks: grantTimes(tx, grant) });
       });
       return requireUser(store.view(), request.name);
     },
@@ -81,41 +95,51 @@ function requireUser(view: View, name: string): User {
   return user;
 }
 
-function addedStacksOf(
-  tx: Transaction,
-  user: User,
-  stacks: readonly string[],
-): User["addedStacks"] {
-  const added = stacks.flatMap((name) =>
-    user.stacks.includes(name)
-      ? (user.addedStacks?.find((each) => each.name === name) ?? [])
-      : { name, sinceMs: tx.nowMs },
-  );
-  return added.length > 0 ? added : undefined;
+function change(view: View, request: Request<"updateUser">): Grant & { readonly before: User } {
+  const before = requireUser(view, request.name);
+  const { role = before.role, stacks = role === "admin" ? [] : before.stacks } = request;
+  const after = { name: before.name, ...rightsOf(view, { role, stacks }) };
+  return { before, after, inherits: request.inherits === true };
 }
 
-function create(tx: Transaction, request: Request<"createUser">, context: ControlContext): void {
-  const { name } = request;
+/** Checks a grant and prepares it. Its own transaction checks it again. */
+async function prepare(store: SwarmStore, grantOf: (view: View) => Grant): Promise<void> {
+  const grant = await store.update((tx) => {
+    const wanted = grantOf(tx);
+    checkGrant(tx, wanted);
+    return wanted;
+  });
+  await forgetUploads(store, grant);
+}
+
+function creation(view: View, request: Request<"createUser">): Grant {
+  const { name, inherits = false } = request;
   if (!USER_NAME.test(name)) {
     throw invalid(
       `the name of a user has up to 63 letters, digits and ".-_@", and begins with a letter or digit; not ${JSON.stringify(name)}`,
     );
   }
-  if (tx.byName("user", name) !== undefined) {
+  if (view.byName("user", name) !== undefined) {
     throw new ControlError(
       "already-exists",
       `user ${name} already exists. Nothing changed. \`swarm-node user invite ${name}\` prints a new invitation.`,
     );
   }
-  if (tx.count("user") >= USERS_MAX) {
+  if (view.count("user") >= USERS_MAX) {
     throw precondition(`a swarm has at most ${USERS_MAX} users. Nothing changed.`);
   }
+  return { before: undefined, after: { name, ...rightsOf(view, request) }, inherits };
+}
+
+function create(tx: Transaction, request: Request<"createUser">, context: ControlContext): void {
+  const grant = creation(tx, request);
+  checkGrant(tx, grant);
   ensureUserAuthority(tx, context);
   tx.create({
     kind: "user",
     id: context.newId(),
-    name,
-    ...rightsOf(request),
+    ...grant.after,
+    addedStacks: grantTimes(tx, grant),
     keys: [],
     invitation: invitationOf(tx, request.invitation),
   });
@@ -167,12 +191,16 @@ function invitationOf(tx: Transaction, { secretHash, validityMs }: NewInvitation
   return { secretHash, expiresAtMs: tx.nowMs + validityMs };
 }
 
-function rightsOf({ role, stacks }: Omit<Caller, "name">): Omit<Caller, "name"> {
+function rightsOf(view: View, { role, stacks }: Omit<Caller, "name">): Omit<Caller, "name"> {
   if (role === "deploy" && stacks.length === 0) {
     throw invalid("the role deploy needs at least one stack: add --stack NAME");
   }
-  if (role !== "deploy" && stacks.length > 0) {
-    throw invalid(`only the role deploy has stacks. The role ${role} applies to the whole swarm`);
+  if (role === "admin" && stacks.length > 0) {
+    throw invalid("the role admin applies to the whole swarm, and has no stacks");
+  }
+  // An older manager would let this user read all stacks.
+  if (role === "read" && stacks.length > 0 && swarmStateVersion(view) < READ_STACKS_VERSION) {
+    throw managersTooOld(view, READ_STACKS_VERSION);
   }
   if (stacks.length > USER_STACKS_MAX) {
     throw invalid(`a user has at most ${USER_STACKS_MAX} stacks`);

@@ -1,11 +1,14 @@
-import type { Transaction, Variable, Variables, View } from "@waggle/swarm-state";
+import type { Transaction, Variable, Variables } from "@waggle/swarm-state";
+import { swarmStateVersion } from "@waggle/swarm-state/internal";
 import { list, record } from "@waggle/swarm-state/schema";
-import type { ReadMethods, WriteMethods } from "../../control/method.ts";
+import type { ControlContext, ReadMethods, WriteMethods } from "../../control/method.ts";
 import { validateName } from "../../control/validate/values.ts";
 import { invalid } from "../../errors.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { anyText, checkParameters } from "../../requests.ts";
-import { requireStackAccess } from "../../rules/ownership.ts";
+import { isRestricted, requireStackAccess } from "../../rules/ownership.ts";
+import { isRunningStack } from "../../rules/stack-members.ts";
+import { findVariables } from "../../rules/variables.ts";
 import type { VariableReads, VariableUpdate, VariableWrites } from "./api.ts";
 import {
   VARIABLE_NAME_MAX,
@@ -16,6 +19,9 @@ import {
 
 /** The names that `.env` allows. */
 const NAME = /^[\p{L}\p{N}_.[\]-]+$/u;
+
+/** The state version that added `Variable.isAhead`. */
+const AHEAD_VERSION = 22;
 
 const variableUpdate = record<VariableUpdate>({
   stack: anyText,
@@ -34,7 +40,8 @@ export const variableReads: ReadMethods<VariableReads> = {
 export const variableWrites: WriteMethods<VariableWrites> = {
   updateVariables: {
     request: variableUpdate,
-    run: async ({ store, caller, newId }, request) => {
+    run: async (context, request) => {
+      const { store, caller } = context;
       checkParameters(variableUpdate, "request", request);
       if (Math.max(request.set.length, request.remove.length) > VARIABLES_MAX) {
         throw invalid(
@@ -46,30 +53,25 @@ export const variableWrites: WriteMethods<VariableWrites> = {
       requireStackAccess(caller, request.stack);
       validateName(request.stack);
       request.set.forEach(validateVariable);
-      await store.update((tx) => update(tx, request, newId));
+      await store.update((tx) => update(tx, request, context));
     },
   },
 };
 
-/**
- * Finds a stack's variables by exact name. The index is case-insensitive, but user permissions are
- * not.
- */
-function findVariables(view: View, stack: string): Variables | undefined {
-  const found = view.byName("variables", stack);
-  return found?.name === stack ? found : undefined;
-}
-
 function update(
   tx: Transaction,
   { stack, set, remove }: VariableUpdate,
-  newId: () => string,
+  { caller, newId }: ControlContext,
 ): void {
   const before = findVariables(tx, stack);
   const byName = new Map(before?.items.map((item) => [item.name, item]));
   for (const name of remove) byName.delete(name);
+  const isAhead =
+    !isRestricted(caller) && !isRunningStack(tx, stack) && swarmStateVersion(tx) >= AHEAD_VERSION;
   for (const { name, value } of set) {
-    if (byName.get(name)?.value !== value) byName.set(name, { name, value, updatedAtMs: tx.nowMs });
+    const old = byName.get(name);
+    const variable = old?.value === value ? old : { name, value, updatedAtMs: tx.nowMs };
+    byName.set(name, isAhead ? { ...variable, isAhead } : variable);
   }
   const items = [...byName.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
   if (deepEqual(items, before?.items ?? [])) return;

@@ -29,6 +29,7 @@ import type {
 } from "./api.ts";
 import { isRestricted, permissionDenied } from "../../rules/ownership.ts";
 import { isReleasable } from "../../rules/standby.ts";
+import { Sight } from "../users/view/sight.ts";
 import { beginFailover } from "./failover/begin.ts";
 import { beginMove } from "./move/begin.ts";
 import { requireWholeCluster } from "./cluster-guard.ts";
@@ -130,9 +131,16 @@ export const volumeRestores: WriteMethods<VolumeRestores> = {
     answer: volumeSchema,
     timeoutMs: RESTORE_REQUEST_TIMEOUT_MS,
     run: async (context, request) => {
-      const { store, newId } = context;
+      const { store, newId, caller } = context;
       const { name, into = name, nodeId, uploadId: groupId = newId() } = request;
       validateRestore(request);
+      // Errors list the recovery points, so check before the transaction does.
+      const sight = isRestricted(caller) ? new Sight(store.view(), caller) : undefined;
+      const foreign = [name, ...(request.members ?? []).map((each) => each.name)].find(
+        (each) => sight?.seesVolume(each) === false,
+      );
+      if (sight && foreign !== undefined)
+        throw permissionDenied(sight.caller, `restore volume ${foreign}`);
       const history = await fetchHistory(context, store.view(), name);
       const ofMembers = await fetchMemberRestorations(context, store.view(), request);
       await store.update((tx) => {

@@ -1,21 +1,11 @@
-import { type Cluster, defaultClusterSpec, STATE_VERSION } from "@waggle/swarm-state";
 import { beforeEach, expect, test } from "vitest";
 import { beginRotation, completeRotation } from "../../../src/authority/root-rotation.ts";
 import { securedCluster } from "../../../src/authority/secured-cluster.ts";
-import { createControlApi, type CryptoPort, type ControlApi } from "../../../src/index.ts";
+import type { ControlApi } from "../../../src/index.ts";
 import { USER_KEYS_MAX } from "../../../src/features/users/limits.ts";
 import { refused } from "../../support/control.ts";
-import { openStore } from "../../support/open-store.ts";
-import { createIds, idOf } from "../../support/samples.ts";
-
-const newId = createIds();
-const createRoot = () => ({
-  root: { certificate: newId(), issuer: { subject: "", publicKey: "" } },
-  key: newId(),
-});
-const crypto = { createRoot, crossSign: () => "bridge" } as Partial<CryptoPort> as CryptoPort;
-const hash = (number: number): string => String(number).padStart(64, "0");
-const invitation = (number: number) => ({ secretHash: hash(number), validityMs: 1_000 });
+import type { openStore } from "../../support/open-store.ts";
+import { crypto, hash, invitation, newId, openUserSwarm } from "./support.ts";
 
 let nowMs: number;
 let store: ReturnType<typeof openStore>;
@@ -23,29 +13,7 @@ let api: ControlApi;
 
 beforeEach(async () => {
   nowMs = 0;
-  store = openStore(() => nowMs);
-  api = createControlApi({
-    store,
-    crypto,
-    newId,
-    barrier: () => Promise.resolve(),
-    managers: () => new Map(),
-    membership: { canRemoveManager: () => true },
-  });
-  const { root, key } = createRoot();
-  const gossip = { keys: [{ id: 1, secret: "", createdAtMs: 0 }], primaryId: 1 };
-  await store.update((tx) =>
-    tx.create<Cluster>({
-      kind: "cluster",
-      id: idOf("cluster"),
-      spec: defaultClusterSpec(),
-      joinSecrets: { worker: "w", manager: "m" },
-      stateVersion: STATE_VERSION,
-      authority: { root, retired: [], revoked: [] },
-      keys: { root: key, gossip, isGossipExposed: false },
-    }),
-  );
-  await api.createUser({ name: "ci", role: "deploy", stacks: ["shop"], invitation: invitation(1) });
+  ({ store, api } = await openUserSwarm(() => nowMs));
 });
 
 const accept = (secret: number, key = secret) =>
@@ -83,12 +51,20 @@ test("the keys of a user are limited, until they are revoked", async () => {
   expect(keys()).toEqual([]);
 });
 
-test("only the role deploy has stacks, and a name is taken in any case", async () => {
-  expect(await api.updateUser({ name: "CI", role: "read" })).toMatchObject({ stacks: [] });
+test("a reader keeps its stacks, but only once all managers know them", async () => {
+  const setVersion = (stateVersion: number) =>
+    store.update((tx) => tx.update({ ...securedCluster(tx)!, stateVersion }));
+  await setVersion(21);
+  expect(await refused(api.updateUser({ name: "ci", role: "read" }))).toContain("newer release");
+  await setVersion(22);
+  expect(await api.updateUser({ name: "ci", role: "read" })).toMatchObject({ stacks: ["shop"] });
+  expect(await api.updateUser({ name: "ci", stacks: [] })).toMatchObject({ role: "read" });
+});
+
+test("an administrator has no stacks, and a name is taken in any case", async () => {
+  expect(await api.updateUser({ name: "CI", role: "admin" })).toMatchObject({ stacks: [] });
   expect(await refused(api.updateUser({ name: "ci", role: "deploy" }))).toContain("--stack");
-  expect(await refused(api.updateUser({ name: "ci", stacks: ["shop"] }))).toContain(
-    "only the role",
-  );
+  expect(await refused(api.updateUser({ name: "ci", stacks: ["shop"] }))).toContain("no stacks");
   const again = { name: "CI", role: "admin", stacks: [], invitation: invitation(2) } as const;
   expect(await refused(api.createUser(again))).toContain("already-exists");
 });
@@ -98,7 +74,10 @@ test("a stack that is added later has the time of that, until it is taken away",
     nowMs += 1;
     return (await api.updateUser({ name: "ci", stacks })).addedStacks;
   };
-  expect(await give("shop", "blog")).toEqual([{ name: "blog", sinceMs: 1 }]);
+  expect(await give("shop", "blog")).toEqual([
+    { name: "blog", sinceMs: 1 },
+    { name: "shop", sinceMs: 0 },
+  ]);
   expect(await give("blog")).toEqual([{ name: "blog", sinceMs: 1 }]);
   expect(await give("shop")).toEqual([{ name: "shop", sinceMs: 3 }]);
 });

@@ -19,8 +19,8 @@ export interface Caller {
   readonly name: string;
   readonly role: Role;
   /**
-   * The stacks that the role `deploy` may change, as names or patterns such as `shop-pr-*`. Empty
-   * for other roles.
+   * The only stacks that the user sees, as names or patterns such as `shop-pr-*`. Empty for users
+   * of the whole swarm. The role `read` has stacks since state version 22.
    */
   readonly stacks: readonly string[];
 }
@@ -44,8 +44,8 @@ export interface User extends ObjectWithoutSpec, Caller {
   readonly kind: "user";
   readonly keys: readonly UserKey[];
   /**
-   * The stacks that were granted after the user was created, and when. Logs of services removed
-   * before the grant stay hidden.
+   * From when the user sees the past of a stack or pattern: the time of the grant, or the start of
+   * a stack that ran then. Default: since the user was created.
    */
   readonly addedStacks?: readonly { readonly name: string; readonly sinceMs: number }[] | undefined;
   /** Absent once it was used. */

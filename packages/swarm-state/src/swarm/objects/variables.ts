@@ -1,6 +1,6 @@
 import { LIST_ITEMS_MAX } from "../limits.ts";
-import { list, record } from "../../helpers/schema/composites.ts";
-import { oneOf } from "../../helpers/schema/scalars.ts";
+import { list, optional, record } from "../../helpers/schema/composites.ts";
+import { flag, oneOf } from "../../helpers/schema/scalars.ts";
 import type { Schema } from "../../helpers/schema/schema.ts";
 import { amount, longText, requiredName } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
@@ -11,6 +11,11 @@ export interface Variable {
   readonly value: string;
   /** When it got this value. */
   readonly updatedAtMs: number;
+  /**
+   * Whether an administrator stored it for a stack that has not run since. Otherwise a removed
+   * stack may have left it.
+   */
+  readonly isAhead?: boolean | undefined;
 }
 
 /**
@@ -31,7 +36,12 @@ export const variablesSchema: Schema<Variables> = record<Variables>({
   kind: oneOf(["variables"]),
   name: requiredName,
   items: list(
-    record<Variable>({ name: requiredName, value: longText, updatedAtMs: amount }),
+    record<Variable>({
+      name: requiredName,
+      value: longText,
+      updatedAtMs: amount,
+      isAhead: optional(flag, { since: 22 }),
+    }),
     LIST_ITEMS_MAX,
   ),
 });

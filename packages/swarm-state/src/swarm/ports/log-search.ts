@@ -16,8 +16,8 @@ export interface LogOrigin {
 /** The logs that a user with the role `deploy` may read. */
 export interface LogRights {
   /**
-   * The user's stacks, each with the time at which access was granted. Logs of services removed
-   * before that time are hidden.
+   * The user's stacks, each with the time from which the user has it. A removed service is hidden
+   * unless it got a task since then.
    */
   readonly stacks: readonly { readonly name: string; readonly sinceMs: number }[];
   /** The services that these stacks have now. */

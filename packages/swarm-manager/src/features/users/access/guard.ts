@@ -119,7 +119,8 @@ export function guardStore(store: SwarmStore, caller: Caller): SwarmStore {
   });
 }
 
-function overriding<T extends object>(target: T, overrides: Partial<T>): T {
+/** A proxy of `target` with other methods. */
+export function overriding<T extends object>(target: T, overrides: Partial<T>): T {
   return new Proxy(target, {
     get: (_target, key) => {
       const value: unknown = Reflect.get(key in overrides ? overrides : target, key);

@@ -73,10 +73,10 @@ test("a refused deployment writes nothing, and its plan is refused alike", async
     [
       "shop",
       stack([service("shop_web", "1", { ...image(), secrets: using("blog_key") })]),
-      "of stack blog",
+      "of stack <hidden>",
     ],
     ["shop", stack([web("1")], { secrets: [file("key", "x")] }), "does not begin with shop_"],
-    ["shop", stack([web("1")], { networks: [network("blog_net")] }), "a name of stack blog"],
+    ["shop", stack([web("1")], { networks: [network("blog_net")] }), "a name of stack <hidden>"],
   ] as const;
   for (const [name, spec, text] of cases) {
     expect(await refused(submit(run, spec, { name }))).toMatch(

@@ -161,7 +161,7 @@ test("objects of other stacks, and of none, can be neither used nor changed", as
   const cases = [
     [
       () => create(spec({ secrets: [{ id: secret.id, name: "blog_key", file: target }] })),
-      "secret blog_key of stack blog",
+      "secret blog_key of stack <hidden>",
     ],
     [
       () => create(spec({ configs: [{ id: config.id, name: config.spec.name, file: target }] })),
@@ -169,17 +169,17 @@ test("objects of other stacks, and of none, can be neither used nor changed", as
     ],
     [
       () => create(spec({}, { networks: [{ networkId: net.id, aliases: [] }] })),
-      "network blog_net of stack blog",
+      "network <hidden> of stack <hidden>",
     ],
-    [() => create(mounting({})), "which service blog_web uses"],
+    [() => create(mounting({})), "which service <hidden> uses"],
     [
       () => create(spec({}, {}, { labels: {} })),
       "Give it the label com.docker.stack.namespace=shop",
     ],
-    [() => create(spec({}, {}, { name: "blog_db" })), "is a name of stack blog"],
-    [() => update(other, { ...other.spec, ...inStack("shop") }), "belongs to stack blog"],
-    [() => asUser(api, "removeService", { id: other.id }), "belongs to stack blog"],
-    [() => asUser(api, "removeNetwork", { id: net.id }), "belongs to stack blog"],
+    [() => create(spec({}, {}, { name: "blog_db" })), "is a name of stack <hidden>"],
+    [() => update(other, { ...other.spec, ...inStack("shop") }), "belongs to stack <hidden>"],
+    [() => asUser(api, "removeService", { id: other.id }), "belongs to stack <hidden>"],
+    [() => asUser(api, "removeNetwork", { id: net.id }), "belongs to stack <hidden>"],
     [() => asUser(api, "removeConfig", { id: config.id }), "belongs to no stack"],
     [() => asUser(api, "removeStack", { name: "blog" }), "change stack blog, only shop"],
     [() => guess("right"), "belongs to stack blog"],
@@ -201,7 +201,7 @@ test("a host name belongs to one stack, with all its paths", async () => {
   };
   const { id } = await api.createService({ spec: routed("blog_web", "blog", "/") });
   const wanted = routed("shop_api", "shop", "/api");
-  expect(await refused(create(wanted))).toContain("the host name a.test of stack blog");
+  expect(await refused(create(wanted))).toContain("the host name a.test of stack <hidden>");
   await api.removeService({ id });
   await create(routed("shop_web", "shop", "/"));
   await expect(create(wanted)).resolves.toMatchObject({ spec: { name: "shop_api" } });
@@ -220,9 +220,9 @@ test("a wildcard and the names under it belong to one stack, unless an administr
   await api.createService({ spec: routed("blog_all", "*.a.test") });
   await api.createService({ spec: routed("blog_one", "one.b.test") });
   expect(await refused(create(routed("shop_new", "new.a.test")))).toContain(
-    "the host name new.a.test, which overlaps *.a.test of stack blog",
+    "the host name new.a.test, which overlaps <hidden> of stack <hidden>",
   );
-  expect(await refused(create(routed("shop_all", "*.b.test")))).toContain("overlaps one.b.test");
+  expect(await refused(create(routed("shop_all", "*.b.test")))).toContain("overlaps <hidden>");
   await create(routed("shop_deep", "*.x.a.test"));
   await create(routed("shop_own", "own.x.a.test"));
   // The user's earlier name stays the user's.
@@ -270,7 +270,7 @@ test("a name belongs to the longest stack that it begins with", async () => {
     spec({}, {}, { name: "shop_EU_db" }),
     mounting({ source: "shop_eu_data" }),
   ]) {
-    expect(await refused(create(wanted))).toMatch(/is a name of stack shop_eu/i);
+    expect(await refused(create(wanted))).toMatch(/is a name of stack <hidden>/i);
   }
 });
 
@@ -317,7 +317,7 @@ test("the names under which Engines keep the images of other stacks are refused"
   const pulled = `waggle.invalid/blog_web:${"a".repeat(64)}`;
   expect(await refused(create(spec({ image: pulled })))).toContain("needs a digest");
   for (const image of ["blog_web", "blog_web:latest", "docker.io/library/blog_web"]) {
-    expect(await refused(create(spec({ image })))).toContain("a name of stack blog");
+    expect(await refused(create(spec({ image })))).toContain("a name of stack <hidden>");
   }
   for (const image of ["shop_web", "my_app:1", "team/blog_web"]) {
     await asUser(api, "removeService", { id: (await create(spec({ image }))).id });
@@ -338,7 +338,9 @@ test("the ports of the nodes cannot be published", async () => {
 test("the owner counts as it is in the transaction, also if that change is still in flight", async () => {
   const { id, version } = await create(spec());
   const moving = api.updateService({ id, version, spec: spec({}, {}, inStack("blog")) });
-  expect(await refused(asUser(api, "removeService", { id }))).toContain("belongs to stack blog");
+  expect(await refused(asUser(api, "removeService", { id }))).toContain(
+    "belongs to stack <hidden>",
+  );
   await moving;
 });
 

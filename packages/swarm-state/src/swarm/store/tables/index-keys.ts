@@ -108,6 +108,11 @@ export function portKey(port: {
 
 const indexEntry: (index: IndexName, key: string) => string = anyIndexEntry;
 
+/** Whether {@link View.listBy} finds the object under this key. */
+export function hasIndexKey(object: SwarmObject, index: IndexName, key: string): boolean {
+  return indexEntries(object).includes(indexEntry(index, key));
+}
+
 /** All index entries of an object, without duplicates. */
 export function indexEntries(object: SwarmObject): readonly string[] {
   switch (object.kind) {
