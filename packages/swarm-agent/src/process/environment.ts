@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import type { Task } from "@waggle/swarm-state";
 import { replicaNumber } from "@waggle/swarm-state/internal";
 import { expanderOf, type TemplateNode } from "../base/templates.ts";
@@ -65,6 +66,20 @@ export function environmentOf(
   return environment;
 }
 
+let hasSplitOption: boolean | undefined;
+
+/** Whether `env` has the option `-S`. That of BusyBox does not. */
+function envExpandsVariables(): boolean {
+  if (hasSplitOption !== undefined) return hasSplitOption;
+  const { status } = spawnSync("/usr/bin/env", ["-S", "${A}"], {
+    env: { A: "B=1" },
+    stdio: "ignore",
+  });
+  // Without a status, it could not be started this time.
+  if (status !== null) hasSplitOption = status === 0;
+  return status === 0;
+}
+
 /**
  * Separates variables with names that a shell does not support, e.g. `a.b`. These are set with
  * `env` in front of the command. They reach it under other names, because every user can read the
@@ -85,7 +100,11 @@ export function splitForShell(environment: Readonly<Record<string, string>>): {
     }
   }
   if (carriers.length === 0) return { shell, prefix: [] };
-  const entries = carriers.map((carrier) => `"$${carrier}"`).join(" ");
+  const entries = carriers.map((carrier) => `"\${${carrier}}"`).join(" ");
+  if (envExpandsVariables()) {
+    return { shell, prefix: ["/usr/bin/env", "-S", `-u ${carriers.join(" -u ")} -- ${entries}`] };
+  }
+  // Here the values are arguments for the moment until `env` starts the command.
   const script = `set -- ${entries} "$@"; unset ${carriers.join(" ")}; exec /usr/bin/env "$@"`;
   return { shell, prefix: ["/bin/sh", "-c", script, "waggle-env"] };
 }
