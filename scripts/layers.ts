@@ -52,7 +52,7 @@ const deploy: Layers = [
   "deployment.ts",
   ["blank-variables.ts", "git.ts", "task-output.ts"],
   ["artifacts", "commit-order.ts", "follow.ts", "git-files.ts", "revision-source.ts"],
-  ["bundles.ts", "images"],
+  ["bundles.ts", "ignored-override.ts", "images"],
   "secret-files",
   ["ship.ts", "volumes", "volumes-from.ts"],
   "apply.ts",

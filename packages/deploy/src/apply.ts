@@ -58,6 +58,8 @@ export async function applyToStack(
     readonly directory?: string;
     /** The hazards that the managers cannot see. They are decided together with the plan's. */
     readonly ownHazards?: readonly HazardJson[];
+    /** Uploads what must not be sent before the user has agreed to the plan. */
+    readonly uploadRest?: () => Promise<void>;
   },
 ): Promise<DeployResult> {
   const { stack, dryRun, emit, signal, env } = deployment;
@@ -82,6 +84,7 @@ export async function applyToStack(
   if (needsConfirmation && confirm !== undefined && !(await confirm(plan))) {
     throw new DeployError("declined", "the plan was not applied. Nothing changed.");
   }
+  await options.uploadRest?.();
   await execute();
   if (signal.aborted) throw aborted();
   // With the version, the request is safe to repeat.

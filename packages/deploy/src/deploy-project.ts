@@ -13,13 +13,16 @@ import { isDigest } from "./artifacts/names.ts";
 import type { ShipOptions } from "./artifacts/ship-context.ts";
 import { blankVariableHazards } from "./blank-variables.ts";
 import { type Deployment, createDeployment, readDeployed, repeatWhileDown } from "./deployment.ts";
+import { ignoredOverrideHazards } from "./ignored-override.ts";
 import { ImageDetails } from "./images/image-details.ts";
 import { ImageRequests } from "./images/image-requests.ts";
 import type { DeployedImages } from "./images/tag-users.ts";
 import type { DeployOptions } from "./options.ts";
 import { readRevisionSource } from "./revision-source.ts";
-import { secretsInConfigs, secretsInSources } from "./secret-files/hazards.ts";
+import { SecretGuard } from "./secret-files/guard.ts";
+import { secretsInConfigs } from "./secret-files/hazards.ts";
 import { shipSources } from "./ship.ts";
+import { failureOf } from "./source-failure.ts";
 import { requireSharedVolumes } from "./volumes-from.ts";
 import { type TranslatedProject, translateWithGit, VolumeSeeder } from "./volumes/volume-seeder.ts";
 
@@ -43,7 +46,8 @@ export async function deployProject(
   const reading = readRevisionSource(deployment, { directory, message });
   const translated = await translate(deployment, project);
   const images = new ImageRequests(translated.translation, translated.deployed, options.pull);
-  const spec = await shipProject(deployment, translated, images);
+  await using guard = new SecretGuard(deployment, project);
+  const { spec, uploadRest } = await shipProject(deployment, translated, guard, images);
   const running = { services: translated.deployed.services, configs: client.configs };
   const ownHazards = await repeatWhileDown(deployment, () =>
     blankVariableHazards(project, running, spec),
@@ -66,6 +70,7 @@ export async function deployProject(
       source,
       directory,
       ownHazards,
+      uploadRest,
     });
   } catch (error) {
     throw withSourceLocation(error, translated.translation);
@@ -97,6 +102,8 @@ export async function translate(
   deployment: Deployment,
   project: Project,
 ): Promise<ShippableProject> {
+  // This comes first, because such a file may be the reason that the translation fails.
+  await deployment.requireAccepted(await ignoredOverrideHazards(deployment, project));
   const deployed = await readDeployed(deployment).catch(async (error: unknown) => {
     // Report errors in the Compose file first, even if no swarm is reachable.
     await translateProject(project);
@@ -107,20 +114,28 @@ export async function translate(
   return { ...project, translation, deployed };
 }
 
+interface ShippedProject {
+  readonly spec: StackSpecJson;
+  /** Uploads the images and bundles that have a secret file. They wait for the user's consent. */
+  readonly uploadRest: () => Promise<void>;
+}
+
 /** Builds and uploads the sources, and completes the spec. */
 export async function shipProject(
   deployment: Deployment,
   project: ShippableProject,
+  guard: SecretGuard,
   requests: ImageRequests = new ImageRequests(project.translation, project.deployed),
-): Promise<StackSpecJson> {
+): Promise<ShippedProject> {
   const { services } = project.deployed;
   const tasks = new Map(services.map(({ Name = "", TaskTemplate }) => [Name, TaskTemplate]));
   const secretsIn = (sources: readonly Source[]) =>
-    secretsInSources(deployment, project, sources, project.translation.sources);
+    guard.hazardsOfSources(sources, project.translation.sources);
   await deployment.requireAccepted([
     ...(await secretsIn(requests.sources)),
     ...secretsInConfigs(requests.draft),
   ]);
+  await guard.noteBundles(requests.sources);
   const images = new ImageDetails(tasks);
   const secrets = buildSecretVariables(project).map(
     (name) => [name, deployment.env[name] ?? project.env[name]] as const,
@@ -134,21 +149,40 @@ export async function shipProject(
     ),
     projectSources: project.translation.sources,
     leaveOut: filesToLeaveOut(project),
+    variables: project.env,
     secrets: project.model.secrets,
     onFallbackBuild: async (build) => deployment.requireAccepted(await secretsIn([build])),
     onRegistryAuth: (image, auth) => images.logins.set(image, auth),
     onPlatforms: (image, platforms) => images.platforms.set(image, platforms),
     onConfig: (image, config) => images.configs.set(image, config),
   };
+  const heldBack = { names: guard.carriers, digests: new Set<string>() };
+  const builds = new Map<string, Promise<string>>();
   // If the manager dies, the next one of the context gets the layers that it lacks.
-  const ship = () => shipSources(requests.sources, { ...shipping, bases: requests.bases }, images);
-  const spec = requests.toSpec(await repeatWhileDown(deployment, ship));
+  const references = await repeatWhileDown(deployment, () => {
+    builds.clear();
+    const options = { ...shipping, bases: requests.bases, builds, guard, heldBack };
+    return shipSources(requests.sources, options, images);
+  });
+  const uploadRest = async (): Promise<void> => {
+    const rest = [...references].filter(([, name]) =>
+      heldBack.digests.has(name.replace(/.*@/, "")),
+    );
+    if (rest.length === 0) return;
+    const sources = rest.map(([source]) => source);
+    const ship = () => shipSources(sources, { ...shipping, builds });
+    const sent = await repeatWhileDown(deployment, ship);
+    const [changed] = rest.find(([source, name]) => sent.get(source) !== name) ?? [];
+    if (changed) throw failureOf(changed, new Error("it has changed since the plan. Deploy again"));
+  };
+  const spec = requests.toSpec(references);
   await requireSharedVolumes(deployment, project.translation.volumesFrom, {
     spec,
     running: services,
     images,
   });
-  return { ...spec, Services: spec.Services.map((service) => withImageDetails(service, images)) };
+  const Services = spec.Services.map((service) => withImageDetails(service, images));
+  return { spec: { ...spec, Services }, uploadRest };
 }
 
 /**

@@ -78,7 +78,7 @@ export type DeployEvent =
     }
   /** The folders are checked against the plan. */
   | { readonly type: "data-planned"; readonly plan: StackPlanJson; readonly folders: FolderPlan }
-  /** A warning about the plan, a volume's import, or secret files that may be sent. */
+  /** A warning about the plan, a volume's import, or the search for secret files. */
   | { readonly type: "warning"; readonly message: string }
   /** A step would do harm. `isAccepted`: the option `accept` has its code. */
   | { readonly type: "hazard"; readonly hazard: HazardJson; readonly isAccepted: boolean }

@@ -64,6 +64,15 @@ export async function isTracked(context: Context, file: string): Promise<boolean
 }
 
 /**
+ * Whether the project's repository ignores the file. It ignores none that it tracks. Never rejects.
+ * @param project - The folder of the project.
+ */
+export async function isIgnored(context: Context, project: string, file: string): Promise<boolean> {
+  const isMatched = await checkIgnore(context, dirname(file), basename(file));
+  return isMatched && !(await isIgnoredProject(context, project));
+}
+
+/**
  * Whether the project only lies in another's repository, such as an unpacked archive in its `tmp`.
  * That repository ignores the project's code, too.
  */
@@ -72,9 +81,13 @@ async function isIgnoredProject(context: Context, project: string): Promise<bool
   return (await listFiles(context, project, []))?.length === 0;
 }
 
-async function ignoresAnyName(context: Context, cwd: string): Promise<boolean> {
+function ignoresAnyName(context: Context, cwd: string): Promise<boolean> {
+  return checkIgnore(context, cwd, ANY_NAME);
+}
+
+async function checkIgnore(context: Context, cwd: string, name: string): Promise<boolean> {
   const options = { cwd, timeout: GIT_LISTING_TIMEOUT_MS };
-  return (await runGit(context, `check-ignore ${ANY_NAME}`, options)).output !== "";
+  return (await runGit(context, ["check-ignore", `./${name}`], options)).output !== "";
 }
 
 async function listFiles(

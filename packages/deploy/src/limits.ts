@@ -41,6 +41,19 @@ export const NOTICE_PATHS_MAX = 20;
 /** How many bytes at the start of a file a deployment reads to recognize a secret. */
 export const SECRET_SEARCH_BYTES_MAX = 8_192;
 
+/** A shorter value of a variable is part of other texts by chance, and does not count as secret. */
+export const SECRET_VALUE_CHARS_MIN = 6;
+
+/** The least size of a secret file that is recognized as a part of a larger file in an image. */
+export const SECRET_PART_BYTES_MIN = 24;
+
+/**
+ * How often a deployment tries to remove what a build has left on a manager, and the pause between
+ * the attempts. An Engine releases it shortly after the build has ended.
+ */
+export const LEFTOVER_ATTEMPTS_MAX = 20;
+export const LEFTOVER_RETRY_MS = 250;
+
 /**
  * The most paths in a user's record of secret files. A full record forgets deleted files, and then
  * the oldest.

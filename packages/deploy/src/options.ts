@@ -20,6 +20,11 @@ export interface ApplyOptions {
    * deployment with the error `hazard`, and nothing changes.
    */
   readonly confirmHazard?: ((hazard: HazardJson) => boolean | Promise<boolean>) | undefined;
+  /**
+   * Called before `confirmHazard` if an edit of the project removes the hazard, with a question
+   * such as "Add .env to .dockerignore, and go on?". Default: no file is edited.
+   */
+  readonly confirmRemedy?: ((question: string) => boolean | Promise<boolean>) | undefined;
   /** Aborts builds, uploads and waiting. The managers complete a revision that was submitted. */
   readonly signal?: AbortSignal | undefined;
   /**

@@ -5,6 +5,7 @@ import { shipProject, translate } from "./deploy-project.ts";
 import { type Deployment, createDeployment } from "./deployment.ts";
 import { ImageRequests } from "./images/image-requests.ts";
 import type { ApplyOptions } from "./options.ts";
+import { SecretGuard } from "./secret-files/guard.ts";
 import { VolumeSeeder, type TranslatedProject } from "./volumes/volume-seeder.ts";
 
 /**
@@ -20,7 +21,10 @@ export async function shipService(
   client: Client,
   project: Project,
   name: string,
-  options: Pick<ApplyOptions, "onEvent" | "signal" | "env" | "accept" | "confirmHazard"> = {},
+  options: Pick<
+    ApplyOptions,
+    "onEvent" | "signal" | "env" | "accept" | "confirmHazard" | "confirmRemedy"
+  > = {},
 ): Promise<StackSpecJson> {
   const deployment = createDeployment(client, project.model.name, options);
   const translated = await translate(deployment, project);
@@ -33,8 +37,10 @@ export async function shipService(
   const needed = namesIn(toSpec(placeholders));
   const sources = translation.sources.filter((source) => needed.includes(placeholders.get(source)));
   const images = new ImageRequests({ sources, toSpec }, translated.deployed);
-  const spec = await shipProject(deployment, translated, images);
+  await using guard = new SecretGuard(deployment, project);
+  const { spec, uploadRest } = await shipProject(deployment, translated, guard, images);
   await prepareVolumes(deployment, translated, spec);
+  await uploadRest();
   return spec;
 }
 

@@ -17,7 +17,7 @@ import { failureOf } from "./source-failure.ts";
  */
 export async function shipSources(
   sources: readonly Source[],
-  options: ShipOptions & Pick<ImageShipContext, "bases">,
+  options: ShipOptions & Partial<Pick<ImageShipContext, "bases" | "builds" | "guard">>,
   details?: ImageDetails,
 ): Promise<Map<Source, string>> {
   const stop = new AbortController();
@@ -29,7 +29,7 @@ export async function shipSources(
     cache: await openDigestCache(options.env),
     locks: new BlobLocks(),
     builders: createBuilders(options),
-    builds: new Map(),
+    builds: options.builds ?? new Map<string, Promise<string>>(),
     lookups: new Map(),
     signal: stop.signal,
     notify: (subject, message) => {

@@ -9,6 +9,7 @@ import { describe, expect, test } from "vitest";
 import { shipProject, translate } from "../src/deploy-project.ts";
 import { createDeployment } from "../src/deployment.ts";
 import { SECRET_FILES_RECORDED_MAX } from "../src/limits.ts";
+import { SecretGuard } from "../src/secret-files/guard.ts";
 import { recognize } from "../src/secret-files/recognize.ts";
 import { readRecordedFiles, recordSecretFile } from "../src/secret-files/record.ts";
 import { createManager, folderWith } from "./shipping.ts";
@@ -46,9 +47,14 @@ async function setup(compose: string, files: Files) {
       },
     });
     const project = await translate(deployment, await loadProject({ directory }));
-    await shipProject(deployment, project).catch((error: unknown) => {
+    const guard = new SecretGuard(deployment, project);
+    const shipped = await shipProject(deployment, project, guard).catch((error: unknown) => {
       if (!project.translation.sources.some(({ kind }) => kind === "build")) throw error;
     });
+    if (warnings.some((text) => text.includes("enter the bundle"))) {
+      expect(manager.uploads).toHaveLength(uploadsBefore);
+    }
+    await shipped?.uploadRest();
     return warnings;
   };
   return { directory, env, ship, client, uploads: manager.uploads };
@@ -61,8 +67,7 @@ function namesIn(warnings: readonly string[]): string[] {
 
 /** The files that are hazards. */
 async function namedIn(compose: string, files: Files): Promise<string[]> {
-  const messages = await (await setup(compose, files)).ship();
-  return namesIn(messages.filter((text) => !text.includes("warning:")));
+  return namesIn(await (await setup(compose, files)).ship());
 }
 
 test.each([
@@ -79,8 +84,24 @@ test.each([
   expect(recognize(Buffer.from(content), "file")?.what).toBe(what);
 });
 
+test.each([
+  ["config", '[http "https://a.test/"]\n\textraheader = AUTHORIZATION: basic eDp5', true],
+  ["config", '[remote "origin"]\n\turl = https://gitlab-ci-token:abc@a.test/b.git', true],
+  [
+    "config",
+    '[remote "origin"]\n\turl = https://ada@a.test:443/b.git\n\turl = git@a.test:b',
+    false,
+  ],
+  [".npmrc", "//a.test/:_authToken=abc", true],
+  [".npmrc", "//a.test/:_authToken=${NPM_TOKEN}", false],
+  ["prod.env", "DATABASE_URL=postgres://app:abc@db/app", true],
+  [".env", "PORT=80\nDEBUG=true\nCOMPOSE_PROFILES=a\nPASSWORD=\n", false],
+])("%s with %j is secret: %s", (name, content, isSecret) => {
+  expect(recognize(Buffer.from(content), name) !== undefined).toBe(isSecret);
+});
+
 describe("a bundle", () => {
-  test("is sent only if its hazard is accepted, which a dry run reports too", async () => {
+  test("is sent only after its hazard and the plan are accepted, which a dry run reports too", async () => {
     const { ship, uploads } = await setup(PROCESS, { "a/renamed": KEY, "s3.env": BUCKET });
     await expect(ship(false, [])).rejects.toThrow("--accept secret-file");
     expect(uploads).toEqual([]);
@@ -98,10 +119,12 @@ secrets: { key: { file: backup.key } }`;
     expect(await namedIn(compose, { ...files, ...wanted })).toEqual(["other.key"]);
   });
 
-  test("of a mounted folder has a hazard despite .dockerignore, but none on a suspicion", async () => {
+  test("of a mounted folder has a hazard despite .dockerignore, but none for a private key", async () => {
     const compose = 'services: { web: { image: process, command: run, volumes: ["./a:/a:ro"] } }';
     const files = { "a/.dockerignore": "*", "a/backup.key": KEY, "a/tls.pem": PEM, outside: KEY };
-    expect(await namedIn(compose, files)).toEqual(["a/backup.key"]);
+    const named = await namedIn(compose, { ...files, "a/prod.env": "DB_PASSWORD=x" });
+    expect(named).toEqual(["a/backup.key", "a/prod.env"]);
+    expect(await namedIn(compose.replace("./a:", ".:"), files)).toContain("a/tls.pem");
   });
 
   test("of a mounted folder has a hazard for the key of a user's context", async () => {
@@ -140,12 +163,9 @@ secrets: { a: { file: conf/password } }`;
     "COPY --exclude=a . .",
     "RUN --mount=target=/src cp -r /src /app",
     "COPY . .\nFROM scratch\nCOPY --from=0 /a /a",
-  ])("with %j has a hazard for a key of the swarm, and a warning for the others", async (lines) => {
+  ])("with %j has no hazard before its image shows one", async (lines) => {
     const Dockerfile = `FROM scratch\n${lines}\n`;
-    const { ship } = await setup(compose, { ...files, key: KEY, Dockerfile });
-    const [warning = "", ...hazards] = await ship();
-    expect(warning).toContain("warning:");
-    expect([namesIn([warning]), namesIn(hazards)]).toEqual([all, ["key"]]);
+    expect(await namedIn(compose, { ...files, key: KEY, Dockerfile })).toEqual([]);
   });
 
   test("has a hazard only once it turns out that its image cannot be pulled", async () => {
@@ -170,7 +190,8 @@ secrets: { a: { file: conf/password } }`;
     const deployment = createDeployment(client, "shop", { env, onEvent });
     const project = await translate(deployment, await loadProject({ directory }));
     events.length = 0;
-    await expect(shipProject(deployment, project)).rejects.toMatchObject({
+    const guard = new SecretGuard(deployment, project);
+    await expect(shipProject(deployment, project, guard)).rejects.toMatchObject({
       code: "source-failed",
       message: expect.stringMatching(/^shop_b: EISDIR.* No service was changed/) as string,
     });
@@ -201,10 +222,19 @@ secrets: { a: { file: conf/password } }`;
     });
     env.PATH = dirname(execFileSync("sh", ["-c", "command -v git"], { encoding: "utf8" }));
     execFileSync("sh", ["-c", "git init -q && git add ."], { cwd: directory, env });
-    await writeFile(join(directory, ".env"), "DB_PASSWORD=real");
+    await writeFile(join(directory, ".env"), "STRIPE=real");
     const messages = await ship();
     expect(namesIn(messages)).toEqual([".env", "conf/password", "key"]);
-    expect(messages[0]).toContain("Add the line `.env` to .dockerignore");
+    expect(messages[0]).toContain("Add the lines `.env`, `key`, `conf/password` to .dockerignore");
+  });
+
+  test("has a hazard for a token of Git, and for an environment file that Git ignores", async () => {
+    const values = { ".env.local": "A=value", ".env.new": "A=value", ".gitignore": "*.local" };
+    const { directory, env, ship } = await setup(BUILD, { ...values, Dockerfile: COPY_ALL });
+    env.PATH = dirname(execFileSync("sh", ["-c", "command -v git"], { encoding: "utf8" }));
+    const script = "git init -q && git config http.extraheader 'AUTHORIZATION: basic eDp5'";
+    execFileSync("sh", ["-c", script], { cwd: directory, env });
+    expect(namesIn(await ship())).toEqual([".env.local", ".git/config"]);
   });
 
   test("follows the ignore file of its Dockerfile, and that of each additional context", async () => {
@@ -244,24 +274,6 @@ configs: { a: { file: key } }
 secrets: { b: { file: key } }`;
   expect(await (await setup(compose, { key: KEY })).ship()).toEqual([
     expect.stringMatching(/^shop_a: this config holds a backup key/),
-  ]);
-});
-
-test("names what it cannot read, unless that is not sent", async () => {
-  const files = { Dockerfile: COPY_ALL, ".dockerignore": "ignored", key: KEY };
-  const { directory, ship } = await setup(BUILD, files);
-  // Permissions do not stop root, but a path that is too long does.
-  const name = "n".repeat(250);
-  const nest = `for _ in $(seq 20); do touch ${name}.key; mkdir ${name}; cd -P ${name}; done`;
-  for (const folder of ["sent", "ignored"]) {
-    execFileSync("bash", ["-ec", `mkdir ${folder}; cd ${folder}; ${nest}`], { cwd: directory });
-  }
-  const warnings = await ship().finally(() =>
-    execFileSync("rm", ["-r", "sent", "ignored"], { cwd: directory }),
-  );
-  expect(warnings.map((text) => text.replace(/(\/n{250})+/g, "/…"))).toEqual([
-    expect.stringContaining("for secrets: sent/….key (ENAMETOOLONG), sent/… (ENAMETOOLONG). Make"),
-    expect.stringContaining("key (a backup key"),
   ]);
 });
 

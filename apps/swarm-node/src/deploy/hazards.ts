@@ -12,9 +12,11 @@ export interface HazardFlags {
 export function hazardOptions(
   { accept = [], yes = false }: HazardFlags,
   { confirm }: Pick<CliIo, "confirm">,
-): Pick<ApplyOptions, "accept" | "confirmHazard"> {
+): Pick<ApplyOptions, "accept" | "confirmHazard" | "confirmRemedy"> {
+  const ask = yes ? undefined : confirm;
   return {
     accept: accept.flatMap((codes) => codes.split(/[\s,]+/)),
-    confirmHazard: yes || confirm === undefined ? undefined : () => confirm("Accept this hazard?"),
+    confirmHazard: ask && (() => ask("Accept this hazard?")),
+    confirmRemedy: ask,
   };
 }

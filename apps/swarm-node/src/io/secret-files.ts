@@ -41,6 +41,6 @@ export async function noteNewSecret(path: string, io: CliIo): Promise<void> {
   );
   if (!isInProject) return;
   io.err(
-    `Warning: ${path} is in the folder of a Compose project, from where it can enter an image, a bundle or Git. Move it elsewhere, such as to your home directory.\n`,
+    `Warning: ${path} is in the folder of a Compose project, from where it can enter Git. Move it elsewhere, such as to your home directory.\n`,
   );
 }

@@ -17,6 +17,8 @@ const OVERRIDE_NAMES = [
 /** The files of a project in merge order, with their base directory and variables. */
 export interface ProjectInputs {
   readonly files: readonly string[];
+  /** The same files, if they were found by their default names. */
+  readonly defaultFiles?: readonly string[] | undefined;
   readonly directory: string;
   /** The variables for interpolation, including those stored in the swarm. */
   readonly env: ReadonlyMap<string, string>;
@@ -51,12 +53,13 @@ export async function findSources(
     readsDotEnv ? await findDotEnv(start, reading) : envFiles,
     reading,
   );
+  let defaultFiles: string[] | undefined;
   if (files.length === 0) {
     const lookup = (name: string) => env.get(name) ?? stored.values.get(name);
     const separator = (lookup("COMPOSE_PATH_SEPARATOR") ?? "") || delimiter;
-    files =
-      nonEmpty(split(lookup("COMPOSE_FILE"), separator).map(absolute)) ??
-      (await findFiles(start, reading));
+    const named = nonEmpty(split(lookup("COMPOSE_FILE"), separator).map(absolute));
+    if (named === undefined) defaultFiles = await findFiles(start, reading);
+    files = named ?? defaultFiles ?? [];
   }
   if (files.length === 0 && need === "required") {
     throw new ComposeError(
@@ -68,7 +71,7 @@ export async function findSources(
   if (readsDotEnv && directory !== start) {
     env = await withEnvFiles({ env, stored }, await findDotEnv(directory, reading), reading);
   }
-  return { files, directory, env: new Map([...stored.values, ...env]), stored };
+  return { files, defaultFiles, directory, env: new Map([...stored.values, ...env]), stored };
 }
 
 export function shellVariables(

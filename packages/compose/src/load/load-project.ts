@@ -85,6 +85,7 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
     model: used,
     directory: sources.directory,
     files: reading.files,
+    defaultFiles: sources.defaultFiles,
     env: Object.fromEntries([...merger.includedVariables, ...env]),
     overrides: sources.stored.overrides,
     inactiveServices: Object.fromEntries(inactive),

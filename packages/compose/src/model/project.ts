@@ -14,6 +14,11 @@ export interface Project {
    */
   readonly files: readonly string[];
   /**
+   * The Compose file, and its override file if it has one. Absent if an option or `COMPOSE_FILE`
+   * has named the files.
+   */
+  readonly defaultFiles?: readonly string[] | undefined;
+  /**
    * The variables that were used for interpolation: the given ones, those of `.env`, and the stored
    * ones.
    */

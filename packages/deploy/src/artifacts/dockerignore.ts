@@ -68,6 +68,17 @@ export function matchRules(
   return { isIgnored, inherited };
 }
 
+/** The line that matches exactly this path. */
+export function lineFor(name: string): string {
+  return name.replace(/[*?[\]\\|^{]|^[!#]/g, "\\$&");
+}
+
+/** Whether an exception names this very path, without a wildcard. */
+export function hasException(rules: readonly IgnoreRule[], name: string): boolean {
+  const { source } = ruleOf(lineFor(name)).expression;
+  return rules.some(({ isException, expression }) => isException && expression.source === source);
+}
+
 /** Whether an exception could bring back something inside an ignored folder. */
 export function mayHaveException(rules: readonly IgnoreRule[], folder: string): boolean {
   return rules.some(

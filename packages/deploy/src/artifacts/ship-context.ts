@@ -28,6 +28,12 @@ export interface ShipOptions extends Deployment {
   readonly projectSources?: readonly Source[] | undefined;
   /** Absolute paths that no bundle may contain, such as the files of secrets. */
   readonly leaveOut?: readonly string[] | undefined;
+  /** Artifacts with these names are only measured, as in a dry run. Their digests are recorded. */
+  readonly heldBack?:
+    | { readonly names: ReadonlySet<string>; readonly digests: Set<string> }
+    | undefined;
+  /** The variables of the project. No command line may have their values. */
+  readonly variables?: Readonly<Record<string, string>> | undefined;
   /** The secrets of the Compose model, for builds that use them. */
   readonly secrets?: ComposeModel["secrets"];
   /** Awaited before an image is built because it cannot be pulled. A rejection stops the build. */

@@ -45,7 +45,8 @@ export class ArtifactUpload {
   #packer: Promise<LayerPacker | undefined> | undefined;
 
   constructor(shipment: ShipContext, subject: UploadSubject) {
-    this.#shipment = shipment;
+    const isHeldBack = shipment.heldBack?.names.has(subject.name) === true;
+    this.#shipment = isHeldBack ? { ...shipment, dryRun: true } : shipment;
     this.#subject = subject;
   }
 
@@ -89,7 +90,10 @@ export class ArtifactUpload {
       layers: layers.map(({ mediaType, digest, size }) => ({ mediaType, digest, size })),
     });
     const manifest = await measureBlob([Buffer.from(text)]);
-    if (dryRun) return manifest;
+    if (dryRun) {
+      this.#shipment.heldBack?.digests.add(manifest.digest);
+      return manifest;
+    }
     const send = (blob: BlobReference, bytes: Uint8Array): Promise<void> =>
       client.artifacts.upload({ ...blob, content: Readable.from([bytes]) }, { signal });
     await locks.hold([manifest.digest, configBlob.digest], async (release) => {

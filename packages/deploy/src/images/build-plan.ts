@@ -2,6 +2,15 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Build } from "@waggle/compose";
 
+/** The secret files in the context of a build. */
+export interface ContextSecrets {
+  readonly names: readonly string[];
+  /** Whether the Dockerfile copies or mounts one. */
+  readonly isRead: boolean;
+  /** Those that a manager must not get. */
+  readonly withheld: readonly string[];
+}
+
 /** One image to build. */
 export interface BuildPlan {
   readonly build: Build;
@@ -16,6 +25,8 @@ export interface BuildPlan {
   readonly builtBases?: readonly string[];
   /** Asks buildx for the fastest level of gzip. The upload decompresses the layers anyway. */
   readonly fastCompression?: boolean | undefined;
+  /** Only for a build on a manager. */
+  readonly secretFiles?: ContextSecrets | undefined;
   /** Receives the build output as it arrives. */
   readonly onOutput: (text: string) => void;
 }

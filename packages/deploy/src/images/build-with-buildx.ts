@@ -3,9 +3,50 @@ import { once } from "node:events";
 import { resolve } from "node:path";
 import type { Environment } from "@waggle/client/internal";
 import type { Build } from "@waggle/compose";
+import type { ShipOptions } from "../artifacts/ship-context.ts";
+import { SECRET_VALUE_CHARS_MIN } from "../limits.ts";
 import { argumentsOf, type BuildPlan, extraHostsOf, isRemote, ulimitsOf } from "./build-plan.ts";
 import { dockerContext } from "./docker-cli.ts";
 import type { ImageShipContext } from "./engines.ts";
+
+/** The variables that change what `docker`, buildx or a credential helper does. */
+const DOCKER_SETTING = new RegExp(
+  `^(?:${[
+    "PATH|HOME|TMPDIR|GODEBUG|GNUPGHOME|NODE_OPTIONS|SSH_AUTH_SOCK|SSL_CERT_(?:FILE|DIR)",
+    "(?:HTTPS?|ALL|NO)_PROXY|(?:https?|all|no)_proxy",
+    "(?:BUILDX|DOCKER_CLI|DBUS|DYLD|LD|OTEL|XDG)_.*|BUILDKIT_HOST",
+    "DOCKER_(?:API_VERSION|AUTH_CONFIG|BUILDKIT|CERT_PATH|CONFIG|CONTEXT|CUSTOM_HEADERS)",
+    "DOCKER_(?:DEFAULT_PLATFORM|HOST|TLS|TLS_VERIFY)",
+    "AWS_(?:ACCESS_KEY_ID|PROFILE|SECRET_ACCESS_KEY|SESSION_TOKEN)|GOOGLE_APPLICATION_CREDENTIALS",
+  ].join("|")})$`,
+);
+
+type BuildContext = Pick<ShipOptions, "env" | "secrets" | "variables">;
+
+/**
+ * The build arguments that cannot pass through the environment, because `docker` or a secret of the
+ * build reads a variable of the same name.
+ */
+function conflictingArguments({ env, secrets = {} }: BuildContext, build: Build): string[] {
+  const ofSecrets = build.secrets?.map(({ source = "" }) => secrets[source]?.environment) ?? [];
+  return Object.entries(argumentsOf(build))
+    .filter(([name, value]) => env[name] !== value)
+    .map(([name]) => name)
+    .filter((name) => DOCKER_SETTING.test(name) || ofSecrets.includes(name));
+}
+
+/**
+ * A build argument that would put the value of a variable on the command line of buildx, which all
+ * users of the machine can read.
+ */
+export function exposedArgumentOf(context: BuildContext, build: Build): string | undefined {
+  const values = Object.values(context.variables ?? {}).filter(
+    ({ length }) => length >= SECRET_VALUE_CHARS_MIN,
+  );
+  return conflictingArguments(context, build).find((name) =>
+    values.some((value) => build.args?.[name]?.includes(value)),
+  );
+}
 
 /**
  * Builds with `docker buildx`, as Compose does. Returns a name of the image in the local Engine.
@@ -15,8 +56,11 @@ export async function buildWithBuildx(
   plan: BuildPlan,
 ): Promise<string> {
   const { builtBases = [] } = plan;
+  const conflicting = conflictingArguments(shipment, plan.build);
+  const args = Object.entries(argumentsOf(plan.build));
   const env = {
     ...shipment.env,
+    ...Object.fromEntries(args.filter(([name]) => !conflicting.includes(name))),
     // Attestations contain the time, so the image would get a new id with each build.
     BUILDX_NO_DEFAULT_ATTESTATIONS: "1",
     // Only the Engine's own builder sees its images. That builder has the name of the context.
@@ -49,8 +93,7 @@ export function buildxArguments(
     platform,
     file: dockerfileOf(build),
     target: build.target,
-    // Command-line arguments are visible to all users of the machine. So pass only the name where
-    // buildx can read the value from its environment.
+    // For a name without a value, buildx reads its environment.
     "build-arg": Object.entries(argumentsOf(build)).map(([name, value]) =>
       env[name] === value ? name : `${name}=${value}`,
     ),

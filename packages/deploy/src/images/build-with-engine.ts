@@ -6,6 +6,7 @@ import type { Build } from "@waggle/compose";
 import { archiveEntryOf, streamArchive, listFolder } from "../artifacts/archive.ts";
 import { readIgnoreFile } from "../artifacts/dockerignore.ts";
 import { STORED_IMAGE_HOST } from "../artifacts/names.ts";
+import { noticeForPaths } from "../artifacts/notices.ts";
 import { ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
 import { loadBuildCredentials, loginsHeader } from "./build-credentials.ts";
 import {
@@ -21,6 +22,7 @@ import { credentialsFor } from "./credentials.ts";
 import { proxyArguments } from "./docker-cli.ts";
 import { imagesOf } from "./dockerfile-images.ts";
 import { type ImageShipContext, type Engine, inspectImage, readMessages } from "./engines.ts";
+import { removeImage, withoutCache } from "./leftovers.ts";
 import { hasLocalBase, pullBaseImages, guardBuiltBases } from "./local-base-images.ts";
 
 /** The classic builder, or BuildKit. */
@@ -52,6 +54,9 @@ const SENT_DOCKERFILE = ".waggle.Dockerfile";
 /** The line in which the classic builder names the image of a step. */
 const STEP_RESULT = /^ ---> ([\da-f]{12})\n$/;
 
+/** The line with which the classic builder begins the `ONBUILD` steps of a base. */
+const BUILD_TRIGGER = /# Executing \d+ build trigger/;
+
 /** The first key of a build that needs `docker buildx`. */
 export function keyForBuildx(build: Build): string | undefined {
   return ONLY_WITH_BUILDX.find((key) => {
@@ -67,7 +72,7 @@ export async function buildWithEngine(
   plan: BuildPlan,
 ): Promise<string> {
   const { env, signal } = shipment;
-  const { dockerfile, name, content } = await loadBuildContext(plan.build);
+  const { dockerfile, name, content } = await loadBuildContext(plan);
   const args = { ...(await proxyArguments(env, engine.host)), ...argumentsOf(plan.build) };
   const images = imagesOf(dockerfile, args);
   const accounts = await loadBuildCredentials(shipment, engine, images);
@@ -82,7 +87,17 @@ export async function buildWithEngine(
   const options = { headers, content: sent, signal, timeoutMs: ENGINE_WORK_TIMEOUT_MS };
   const build = (builder: Builder, followed = plan): Promise<string> => {
     const query = queryOf({ ...plan, build: { ...plan.build, args } }, name, builder);
-    return followBuild(engine, followed, engine.api.stream("POST", `/build?${query}`, options));
+    const run = () =>
+      followBuild(
+        shipment,
+        engine,
+        followed,
+        engine.api.stream("POST", `/build?${query}`, options),
+      );
+    // The classic builder deletes the context after the build. BuildKit keeps it in its cache.
+    if (builder.version === 1 || plan.secretFiles === undefined) return run();
+    noteLostCache(shipment, plan);
+    return withoutCache(shipment, engine, run);
   };
   if (!NEEDS_BUILDKIT.test(dockerfile)) return build({ version: 1 });
   const hasOwn = await hasLocalBase(shipment, engine, plan, images);
@@ -99,6 +114,7 @@ export async function buildWithEngine(
 
 /** Reports the output of a build, and returns the id of its image. */
 async function followBuild(
+  shipment: ImageShipContext,
   engine: Engine,
   plan: BuildPlan,
   response: AsyncIterable<Uint8Array>,
@@ -107,39 +123,58 @@ async function followBuild(
   /** The image of each stage. */
   const ids: string[] = [];
   let lastStep: string | undefined;
+  let result: string | undefined;
+  let mayRead = plan.secretFiles?.isRead === true;
   try {
     for await (const { stream = "", aux } of readMessages(response)) {
       plan.onOutput(typeof aux === "string" ? readTrace(Buffer.from(aux, "base64")) : stream);
       if (typeof aux === "object" && aux.ID !== undefined) ids.push(aux.ID);
       lastStep = STEP_RESULT.exec(stream)?.[1] ?? lastStep;
+      mayRead ||= plan.secretFiles !== undefined && BUILD_TRIGGER.test(stream);
     }
+    result = ids.at(-1);
   } finally {
     // A failed build leaves the image of its last good step.
-    if (engine.host === undefined) await tagForCleanup(engine, plan, [...ids, lastStep]);
+    const isOnManager = engine.host === undefined;
+    const own = isOnManager ? await tagForCleanup(engine, plan, [...ids, lastStep]) : [];
+    const stages = own.filter((id) => mayRead && id !== result).reverse();
+    if (stages.length > 0) noteLostCache(shipment, plan);
+    for (const id of stages) await removeImage(shipment, engine, id);
   }
-  const id = ids.at(-1);
-  if (id === undefined) throw new Error("the Engine ended the build without an image");
-  return id;
+  if (result === undefined) throw new Error("the Engine ended the build without an image");
+  return result;
+}
+
+function noteLostCache({ notify }: ImageShipContext, { tags, secretFiles }: BuildPlan): void {
+  const text = "the manager keeps no cache of this build, because its context has secret files";
+  for (const notice of noticeForPaths(secretFiles?.names ?? [], text)) {
+    notify(tags[0], `${notice}. List those that it does not need in .dockerignore`);
+  }
 }
 
 /**
  * Tags images for garbage collection. A node removes an unused image after a day if all its tags
- * belong to the managers' image store.
+ * belong to the managers' image store. Resolves to the ids of those that this build has made.
  */
 async function tagForCleanup(
   engine: Engine,
   { tags: [own] }: BuildPlan,
   ids: readonly (string | undefined)[],
-): Promise<void> {
+): Promise<string[]> {
+  const repo = `${STORED_IMAGE_HOST}/built/${own}`;
+  const tagged = new Set<string>();
   const name = async (id: string): Promise<void> => {
     const { Id, RepoTags } = await inspectImage(engine, id);
+    const tag = Id.slice("sha256:".length);
     // A stage without steps has the id of its base, which is not this build's.
-    if (RepoTags?.length && !RepoTags.includes(`${own}:latest`)) return;
-    const query = { repo: `${STORED_IMAGE_HOST}/built/${own}`, tag: Id.slice("sha256:".length) };
-    await engine.api.request("POST", `/images/${Id}/tag`, { query });
+    const isOwn = (each: string): boolean => each === `${own}:latest` || each === `${repo}:${tag}`;
+    if (RepoTags?.length && !RepoTags.some(isOwn)) return;
+    await engine.api.request("POST", `/images/${Id}/tag`, { query: { repo, tag } });
+    tagged.add(Id);
   };
   // An image that stays is no reason to fail the deployment.
   for (const id of ids) if (id !== undefined) await name(id).catch(() => undefined);
+  return [...tagged];
 }
 
 /**
@@ -161,9 +196,10 @@ export async function readDockerfile(
   return { file, dockerfile: await readFile(file, "utf8"), ignoreFile: `${file}.dockerignore` };
 }
 
-async function loadBuildContext(
-  build: Build,
-): Promise<{ dockerfile: string; name: string; content?: AsyncIterable<Uint8Array> }> {
+async function loadBuildContext({
+  build,
+  secretFiles,
+}: BuildPlan): Promise<{ dockerfile: string; name: string; content?: AsyncIterable<Uint8Array> }> {
   const { context, dockerfile: name = "Dockerfile", dockerfile_inline: inline } = build;
   if (isRemote(context)) {
     if (inline === undefined) return { dockerfile: "", name };
@@ -171,7 +207,8 @@ async function loadBuildContext(
   }
   const { file, dockerfile, ignoreFile } = await readDockerfile(build);
   const rules = await readIgnoreFile(ignoreFile, join(context, ".dockerignore"));
-  const files = await listFolder(context, rules);
+  const withheld = secretFiles?.withheld.map((each) => join(context, each)) ?? [];
+  const files = await listFolder(context, rules, (path) => withheld.includes(path));
   const listed = files.find(({ path, stats }) => path === file && stats.isFile());
   if (inline === undefined && listed !== undefined) {
     return { dockerfile, name: listed.name, content: streamArchive(files.map(archiveEntryOf)) };

@@ -10,6 +10,7 @@ import type { ImageConfig, ShipContext } from "../artifacts/ship-context.ts";
 import type { Deployment } from "../deployment.ts";
 import { DOCKER_RESPONSE_TIMEOUT_MS, ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
 import type { BaseChoices } from "./base-choices.ts";
+import type { ContextSecrets } from "./build-plan.ts";
 import { runProgram, dockerHost } from "./docker-cli.ts";
 import { duplexOf } from "./duplex.ts";
 import type { ImageLookups } from "./registry-lookup.ts";
@@ -211,6 +212,24 @@ export interface Builders {
 
 export type BuildSource = Extract<Source, { kind: "build" }>;
 
+/** Keeps secret files out of images, and off the manager that builds them. */
+export interface ImageGuard {
+  /** The secret files in the contexts of a build, if there are any. */
+  secretsOf(build: BuildSource): Promise<ContextSecrets | undefined>;
+  /** Notes an image that a manager has built from such a context. It stays only if it passes. */
+  noteImage(engine: Engine, id: string): void;
+  /**
+   * Stops at the secret files in an image. Resolves to false if the user has removed them from the
+   * context, so that it must be built again.
+   * @param builds - The builds that have made it. None if the deployment has not built it.
+   */
+  checkImage(
+    shipment: ImageShipContext,
+    subject: { name: string; engine: Engine; image: EngineImage },
+    builds: readonly BuildSource[],
+  ): Promise<boolean>;
+}
+
 /** A `ShipContext` with the Engines that build and export its images. */
 export interface ImageShipContext extends ShipContext {
   readonly builders: Builders;
@@ -218,6 +237,7 @@ export interface ImageShipContext extends ShipContext {
   readonly builds: Map<string, Promise<string>>;
   /** The lookups in registries, by image and login. */
   readonly lookups: Map<string, ImageLookups>;
+  readonly guard?: ImageGuard | undefined;
   /** Which builds keep their base image. Without it, none does. */
   readonly bases?: BaseChoices | undefined;
 }

@@ -21,13 +21,16 @@ const GZIP = "1f8b";
 const ZSTD = "28b52ffd";
 const FILE_BUFFER_BYTES = 1024 * 1024;
 
+/** What gets the layers of an image: the managers, or a search. */
+type LayerReceiver = Pick<ArtifactUpload, "expect" | "missing" | "sendLayer">;
+
 /**
  * Tracks and uploads the layers of one image. A layer's id is the digest of its uncompressed
  * content.
  */
 export class ImageLayers {
   readonly ids: readonly string[];
-  readonly #upload: ArtifactUpload;
+  readonly #upload: LayerReceiver;
   readonly #cache: DigestCache;
   readonly #onStored: (id: string) => void;
   /** The digests of the blobs that the manager lacks. */
@@ -37,7 +40,7 @@ export class ImageLayers {
 
   constructor(
     ids: readonly string[],
-    upload: ArtifactUpload,
+    upload: LayerReceiver,
     cache: DigestCache,
     onStored: (id: string) => void,
   ) {

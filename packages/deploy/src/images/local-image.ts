@@ -42,6 +42,7 @@ export async function shipLocalImage(
     }
     // Named after the image, so that the order of the services that share it does not matter.
     const name = image.replace(/^.*\/|:[^:/]*$/g, "");
+    await shipment.guard?.checkImage(shipment, { name, engine, image: found }, []);
     return { stored: await shipImage(shipment, name, engine, found) };
   };
   return withCompleteImage(shipment, { engine, image, platform }, ship).catch((error: unknown) => {

@@ -3,11 +3,12 @@ import type { Build } from "@waggle/compose";
 import { BUILD_OUTPUT_CHARS_MAX } from "../limits.ts";
 import { loadBuildGraph, type BuildNode, buildsIn, contextsOf } from "./build-graph.ts";
 import { type BuildPlan, missingDockerfileOf } from "./build-plan.ts";
-import { buildWithBuildx } from "./build-with-buildx.ts";
+import { buildWithBuildx, exposedArgumentOf } from "./build-with-buildx.ts";
 import { buildWithEngine, keyForBuildx } from "./build-with-engine.ts";
 import {
   type BuildSource,
   type Engine,
+  type EngineImage,
   type ImageShipContext,
   inspectImage,
   isSamePlatform,
@@ -50,6 +51,11 @@ export async function shipBuild(shipment: ImageShipContext, source: BuildSource)
   const node = await loadBuildGraph(source, all);
   const request = await chooseBuildTarget(shipment, node);
   const { engine } = request;
+  const { guard } = shipment;
+  const builds = buildsIn(node).map((each) => each.source);
+  const secrets = await Promise.all(builds.map(async (each) => guard?.secretsOf(each)));
+  // No layer may leave before the search for secret files.
+  const maySendAhead = builds.every(({ build }, at) => !secrets[at] && !build.secrets?.length);
   let ahead: Promise<unknown> | undefined;
   const onUnpacking = (): void => {
     ahead ??= inspectImage(engine, repositoryOf(source.name))
@@ -58,11 +64,17 @@ export async function shipBuild(shipment: ImageShipContext, source: BuildSource)
       .catch(() => undefined);
   };
   try {
-    const built = await buildOnce(shipment, { ...request, onUnpacking });
+    const built = await buildOnce(shipment, { ...request, ...(maySendAhead && { onUnpacking }) });
     const sources = buildsIn(node).flatMap(({ externalImages }) => externalImages);
-    return await withCompleteImage(shipment, { ...request, image: built, sources }, (image) =>
-      shipImage(shipment, source.name, engine, image),
-    );
+    const { name } = source;
+    const ship = async (image: EngineImage): Promise<string> => {
+      if ((await guard?.checkImage(shipment, { name, engine, image }, builds)) ?? true) {
+        return shipImage(shipment, name, engine, image);
+      }
+      for (const each of builds) shipment.builds.delete(keyOf(each, engine));
+      return shipBuild(shipment, source);
+    };
+    return await withCompleteImage(shipment, { ...request, image: built, sources }, ship);
   } finally {
     await ahead;
   }
@@ -104,11 +116,15 @@ export async function chooseBuildTarget(
 
 /** Builds an image once in each Engine, and resolves to a name of it there. */
 function buildOnce(shipment: ImageShipContext, request: BuildRequest): Promise<string> {
-  const key = `${request.node.source.name} ${request.engine.host}`;
+  const key = keyOf(request.node.source, request.engine);
   return shipment.builds.getOrInsertComputed(key, async () => {
     await buildBases(shipment, request);
     return buildOnKeptBase(shipment, request, (build) => runBuild(shipment, request, build));
   });
+}
+
+function keyOf({ name }: BuildSource, { host }: Engine): string {
+  return `${name} ${host}`;
 }
 
 function runBuild(
@@ -138,7 +154,13 @@ function runBuild(
       await pullBaseImages(shipment, engine, plan, node.externalImages);
       plan = { ...plan, build: { ...plan.build, pull: false } };
     }
-    if (!onManager && builders.allowsBuildx) {
+    const [exposed, key] = [exposedArgumentOf(shipment, build), keyForBuildx(build)];
+    if (exposed !== undefined && key !== undefined) {
+      throw new Error(
+        `build.${key} needs buildx, which reads the variable ${exposed} itself. So all users of this machine would see the build argument ${exposed} on its command line. Rename the argument, or export it with the same value`,
+      );
+    }
+    if (!onManager && builders.allowsBuildx && exposed === undefined) {
       try {
         return await buildWithBuildx(shipment, plan);
       } catch (error) {
@@ -148,7 +170,14 @@ function runBuild(
         output.clear();
       }
     }
-    return buildWithEngine(shipment, engine, plan);
+    const secretFiles = onManager ? await shipment.guard?.secretsOf(node.source) : undefined;
+    if (secretFiles === undefined) return buildWithEngine(shipment, engine, plan);
+    // Such builds take turns, because each removes the stages and the cache that another may use.
+    const id = await shipment.locks.hold(["build with secret files"], () =>
+      buildWithEngine(shipment, engine, { ...plan, secretFiles }),
+    );
+    shipment.guard?.noteImage(engine, id);
+    return id;
   });
 }
 

@@ -83,7 +83,7 @@ export async function shipLayers(
 }
 
 /** Passes the layers that are not stored from the Engine to `layers`. */
-async function exportLayers(
+export async function exportLayers(
   shipment: ShipContext,
   engine: Engine,
   image: EngineImage,

@@ -1,6 +1,6 @@
-import { closeSync, openSync, readSync } from "node:fs";
+import { closeSync, constants, openSync, readSync } from "node:fs";
 import { readdir, realpath } from "node:fs/promises";
-import { basename, join } from "node:path";
+import { basename, join, relative } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import {
   codeOf,
@@ -19,12 +19,13 @@ import {
 import type { Deployment } from "../deployment.ts";
 import { aborted } from "../errors.ts";
 import { SECRET_SEARCH_BYTES_MAX } from "../limits.ts";
-import { ignoreAbsence, isAbsence } from "../absence.ts";
+import { ignoreAbsence } from "../absence.ts";
 import { hasEnvName, recognize, type Secret } from "./recognize.ts";
 import { readRecordedFiles, recordOf } from "./record.ts";
 
 /** Large folders that tools fill. The keys in them are those of other projects' tests. */
-const NOT_SEARCHED = new Set([".git", "node_modules", "site-packages"]);
+const NOT_SEARCHED =
+  /(?:^|\/)(?:node_modules|site-packages|\.git\/(?:.*\/)?(?:lfs|logs|objects|refs))$/;
 
 /** Small files are read fastest synchronously. Other work gets a turn after this many. */
 const READS_PER_TURN = 200;
@@ -33,17 +34,12 @@ const READS_PER_TURN = 200;
 export interface SecretFile extends Secret {
   /** Relative to the folder. */
   readonly name: string;
+  /** The real path. */
+  readonly path: string;
   /** Whether the Compose project reads it, as a secret or for variables. */
   readonly isInProject: boolean;
   /** Whether it is of a kind that projects commit as a sample: an environment file, or a key. */
   readonly mayBeSample?: boolean;
-}
-
-/** What a search has found in a folder. */
-export interface SearchResult {
-  readonly found: readonly SecretFile[];
-  /** Files and folders that may hold secrets. `what` is the code of the error. */
-  readonly unreadable: readonly SecretFile[];
 }
 
 /** Finds the secret files in the folders of a project. */
@@ -83,65 +79,74 @@ export class SecretSearch {
     });
   }
 
-  /** Searches a folder, except for what the rules of a `.dockerignore` exclude. */
-  async find(folder: string, rules: readonly IgnoreRule[] = []): Promise<SearchResult> {
-    const { secrets, loaded } = this.#known;
+  /**
+   * Searches a folder, except for what the rules of a `.dockerignore` exclude. What cannot be read
+   * cannot be built or packed either.
+   */
+  async find(folder: string, rules: readonly IgnoreRule[] = []): Promise<SecretFile[]> {
     // If the folder has no real path, listing it fails too.
     const root = await realpath(folder).catch(() => folder);
     const found: SecretFile[] = [];
-    const unreadable: SecretFile[] = [];
-    const skip = (name: string, error: unknown): void => {
-      const isInProject = secrets.has(`${root}/${name}`) || loaded.has(`${root}/${name}`);
-      if (!isAbsence(error)) unreadable.push({ name, what: codeOf(error), isInProject });
-    };
     let reads = 0;
-    for await (const names of listBreadthFirst(root, rules, skip)) {
+    for await (const names of listBreadthFirst(root, rules)) {
       if (this.#signal.aborted) throw aborted();
       for (const name of names) {
-        const path = `${root}/${name}`;
         reads += 1;
         if (reads % READS_PER_TURN === 0) await setImmediate();
-        const content = this.#recognize(path, (error) => skip(name, error));
-        const secret = this.#describe(path, content);
+        const secret = this.#describe(`${root}/${name}`);
         if (secret !== undefined) found.push({ ...secret, name });
       }
     }
-    return { found, unreadable };
+    return found;
+  }
+
+  /** The secret files of the project that are known without a search. */
+  async known(directory: string): Promise<SecretFile[]> {
+    const { recorded, secrets, loaded } = this.#known;
+    const root = await realpath(directory).catch(() => directory);
+    const own = [...recorded, `${root}/.git/config`].filter((path) => path.startsWith(`${root}/`));
+    return [...new Set([...own, ...secrets, ...loaded])].flatMap((path) => {
+      const secret = this.#describe(path);
+      return secret === undefined ? [] : { ...secret, name: relative(root, path) };
+    });
   }
 
   /** Combines what the content of a file shows with what is known of its path. */
-  #describe(path: string, content: Secret | undefined): Omit<SecretFile, "name"> | undefined {
+  #describe(path: string): Omit<SecretFile, "name"> | undefined {
+    const content = this.#recognize(path);
     const { recorded, keys, secrets, loaded } = this.#known;
     const isInProject = secrets.has(path) || loaded.has(path);
-    if (content?.isOwn === true) return { ...content, isInProject };
-    if (keys.has(path)) return { what: "the key of a context", isOwn: true, isInProject };
+    if (content?.isOwn === true) return { ...content, path, isInProject };
+    if (keys.has(path)) return { what: "the key of a context", isOwn: true, path, isInProject };
     const isKnown = recorded.has(path) || secrets.has(path);
     const use = secrets.has(path) ? "a secret of the project" : "used as a secret before";
     const secret = isKnown && (!content || content.isSuspected) ? { what: use } : content;
     const mayBeSample = content?.isSuspected ?? (loaded.has(path) || hasEnvName(basename(path)));
-    return secret && { ...secret, isInProject, mayBeSample };
+    return secret && { ...secret, path, isInProject, mayBeSample };
   }
 
-  #recognize(path: string, onError: (error: unknown) => void): Secret | undefined {
-    if (!this.#byContent.has(path)) {
-      const start = this.#readStart(path, onError);
-      if (start === undefined) return undefined;
-      this.#byContent.set(path, recognize(start, basename(path), this.#known.loaded.has(path)));
-    }
-    return this.#byContent.get(path);
+  #recognize(path: string): Secret | undefined {
+    return this.#byContent.getOrInsertComputed(path, () => {
+      const start = readStart(path, this.#buffer);
+      return recognize(start, basename(path), this.#known.loaded.has(path));
+    });
   }
+}
 
-  #readStart(path: string, onError: (error: unknown) => void): Buffer | undefined {
-    let descriptor: number | undefined;
-    try {
-      descriptor = openSync(path, "r");
-      return this.#buffer.subarray(0, readSync(descriptor, this.#buffer));
-    } catch (error) {
-      onError(error);
-      return undefined;
-    } finally {
-      if (descriptor !== undefined) closeSync(descriptor);
-    }
+/** The first bytes of a regular file. Empty if it cannot be read. */
+export function readStart(
+  path: string,
+  buffer: Buffer = Buffer.alloc(SECRET_SEARCH_BYTES_MAX),
+): Buffer {
+  let descriptor: number | undefined;
+  try {
+    // A project may have read a pipe. Opening it must not block, and a read at a position fails.
+    descriptor = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+    return buffer.subarray(0, readSync(descriptor, buffer, { position: 0 }));
+  } catch {
+    return Buffer.alloc(0);
+  } finally {
+    if (descriptor !== undefined) closeSync(descriptor);
   }
 }
 
@@ -164,7 +169,7 @@ async function contextKeysOf(env: Environment): Promise<string[]> {
   return names.map((name) => join(credentialsFolder(name, env), CREDENTIAL_FILES.key));
 }
 
-async function realPathsOf(paths: readonly string[]): Promise<Set<string>> {
+export async function realPathsOf(paths: readonly string[]): Promise<Set<string>> {
   return new Set(await Promise.all(paths.map((path) => realpath(path).catch(() => path))));
 }
 
@@ -172,22 +177,16 @@ async function realPathsOf(paths: readonly string[]): Promise<Set<string>> {
 async function* listBreadthFirst(
   root: string,
   rules: readonly IgnoreRule[],
-  onError: (folder: string, error: unknown) => void,
 ): AsyncGenerator<string[]> {
   const folders: { readonly prefix: string; readonly parent?: IgnoreMatch }[] = [{ prefix: "" }];
   for (const { prefix, parent } of folders) {
     const files: string[] = [];
-    const entries = await readdir(join(root, prefix), { withFileTypes: true }).catch(
-      (error: unknown) => {
-        onError(prefix, error);
-        return [];
-      },
-    );
+    const entries = await readdir(join(root, prefix), { withFileTypes: true }).catch(() => []);
     for (const entry of entries) {
       const name = prefix + entry.name;
       const match = matchRules(rules, name, parent);
       if (entry.isFile() && !match.isIgnored) files.push(name);
-      if (!entry.isDirectory() || NOT_SEARCHED.has(entry.name)) continue;
+      if (!entry.isDirectory() || NOT_SEARCHED.test(name)) continue;
       if (!match.isIgnored || mayHaveException(rules, name)) {
         folders.push({ prefix: `${name}/`, parent: match });
       }

@@ -12,7 +12,7 @@ import { type Deployment, readDeployed, repeatWhileDown } from "../deployment.ts
 import { aborted, DeployError } from "../errors.ts";
 import type { FolderPlan, VolumeFill } from "../events.ts";
 import { listGitFiles } from "../git-files.ts";
-import { secretsInVolume } from "../secret-files/hazards.ts";
+import { SecretGuard } from "../secret-files/guard.ts";
 import { awaitImport, fillVolume } from "./fill.ts";
 import { FolderReader } from "./folder-reader.ts";
 import { chooseNewPaths } from "./new-paths.ts";
@@ -96,6 +96,7 @@ export class VolumeSeeder {
     volumes: readonly FolderVolume[],
   ): Promise<PreparedFolders> {
     await this.#requireSameVolumes();
+    const guard = new SecretGuard(this.#deployment, this.#project);
     const planned: ScannedFill[] = [];
     const hazards: HazardJson[] = [];
     for (const folder of volumes.filter(({ isFilled }) => isFilled)) {
@@ -103,7 +104,7 @@ export class VolumeSeeder {
       const fill = hasData(folder, place) ? undefined : await this.#planFill(folder, place);
       if (fill !== undefined) {
         planned.push(fill);
-        hazards.push(...(await secretsInVolume(this.#deployment, this.#project, folder)));
+        hazards.push(...(await guard.hazardsOfVolume(folder)));
       } else if (folder.changeHazard !== undefined) hazards.push(folder.changeHazard);
     }
     return {

@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { buildxArguments } from "../../src/images/build-with-buildx.ts";
+import { buildxArguments, exposedArgumentOf } from "../../src/images/build-with-buildx.ts";
 
 test("the value of a build argument from the environment is not on the command line", () => {
   const build = { context: "/shop", args: { TOKEN: "hidden", MODE: "fast" } };
@@ -9,4 +9,15 @@ test("the value of a build argument from the environment is not on the command l
     "--build-arg=TOKEN",
     "--build-arg=MODE=fast",
   ]);
+});
+
+test.each([
+  [{ TOKEN: "stored-value" }, undefined],
+  [{ HOME: "/app" }, undefined],
+  [{ HTTP_PROXY: "http://ada:stored-value@proxy.test" }, "HTTP_PROXY"],
+  [{ https_proxy: "in-the-shell" }, undefined],
+])("of the build arguments %j, buildx would show %s", (args, name) => {
+  const env = { https_proxy: "in-the-shell" };
+  const variables = { ...env, A: "stored-value", B: "app" };
+  expect(exposedArgumentOf({ env, variables }, { context: "/shop", args })).toBe(name);
 });

@@ -1,7 +1,10 @@
+import { randomUUID } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { loadProject } from "@waggle/compose";
+import { deployProject } from "@waggle/deploy";
 import { HostSwarm } from "@waggle/local-swarm/testing";
 import { loadTestImage, provideBuildx, startRegistry } from "@waggle/test-hosts";
 import { PUSH_FROM_BYTES } from "../../../../../packages/deploy/src/limits.ts";
@@ -52,6 +55,29 @@ describe("a build", { tags: ["engines"] }, () => {
     await expect
       .poll(() => swarm.docker(["service", "logs", "--raw", "api"]))
       .toMatch(/^two\nmounted\n.*Read-only file system/);
+  });
+
+  test.each([
+    ["the classic builder", ""],
+    ["BuildKit", "--chmod=644"],
+  ])("by %s on a manager leaves no secret file there", async (_, option) => {
+    const { host, node } = swarm.machines[0]!;
+    const marker = randomUUID();
+    const directory = await folderWith({
+      "compose.yaml": "name: leak\nservices: { web: { build: { context: ., network: none } } }",
+      ".env": `DB_PASSWORD=${marker}\n`,
+      Dockerfile: [
+        `FROM waggle-test:1\nCOPY ${option} . /src`,
+        "FROM waggle-test:1\nCOPY --from=0 /src/.env /copy\nRUN rm /copy",
+      ].join("\n"),
+    });
+    const { env } = (await createLaptop(node.client)).deployment;
+    await expect(
+      deployProject(node.client, await loadProject({ directory }), { env }),
+    ).rejects.toMatchObject({ hazards: [{ Code: "secret-file" }] });
+    const root = (await host.docker(["info", "--format={{.DockerRootDir}}"])).trim();
+    const search = 'grep -rlsF "$0" "$1" || true';
+    await expect.poll(() => host.run(["sh", "-c", search, marker, root])).toBe("");
   });
 
   test("by a local Engine does not save a large image again for a small change", async () => {
