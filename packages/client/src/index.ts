@@ -25,7 +25,14 @@ export type { ServiceResult, Services, SpecOptions } from "./services.ts";
 export type { Stacks } from "./stacks.ts";
 export type { Logs, LogSearchOptions } from "./logs.ts";
 export type { FoundLineJson, MissingLogsJson, PrunedLogsJson } from "./types/logs.ts";
-export type { EventMessage, EventOptions, LogLine, LogOptions, Time } from "./streams.ts";
+export type {
+  EventMessage,
+  EventOptions,
+  LogLine,
+  LogOptions,
+  TaskLogOptions,
+  Time,
+} from "./streams.ts";
 export type { BackupOptions, RestoreOptions, RotateOptions, Swarm } from "./swarm.ts";
 export type { Alerts } from "./alerts.ts";
 export type * from "./types/alert.ts";

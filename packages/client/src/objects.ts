@@ -3,7 +3,7 @@ import { formatPath } from "./endpoints/endpoint.ts";
 import { endpoints } from "./endpoints/table.ts";
 import { ClientError } from "./errors.ts";
 import type { CallOptions, ListOptions, RequestOptions } from "./options.ts";
-import { type LogLine, type LogOptions, readLogs } from "./streams.ts";
+import { type LogLine, type LogOptions, readLogs, type TaskLogOptions } from "./streams.ts";
 import type { CheckJson, ExplanationJson } from "./types/diagnosis.ts";
 import type {
   FileJson,
@@ -40,7 +40,7 @@ export interface Nodes extends Collection<NodeJson> {
 
 /** The tasks of all services, including ended ones. */
 export interface Tasks extends Collection<TaskJson> {
-  logs(name: string, options?: LogOptions): AsyncIterable<LogLine>;
+  logs(name: string, options?: TaskLogOptions): AsyncIterable<LogLine>;
   /** Explains why the task is in its state. `name` may also be a replica, such as `web.1`. */
   explain(name: string, options?: CallOptions): Promise<ExplanationJson>;
   /** Measures the CPU and memory of running tasks, and adds them up by service. */

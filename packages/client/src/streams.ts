@@ -16,6 +16,12 @@ export interface LogOptions extends CallOptions {
   readonly since?: Time | undefined;
 }
 
+/** Which lines of a task's log to read. */
+export interface TaskLogOptions extends LogOptions {
+  /** Whether the manager masks the task's secrets and its stack's stored variables. */
+  readonly masked?: boolean | undefined;
+}
+
 /** A line that a task wrote. */
 export interface LogLine {
   readonly stream: Output["stream"];
@@ -50,9 +56,9 @@ const LOG_LINE = /^(\S+) \S*?swarm\.node\.id=(\w*)\S*?swarm\.task\.id=(\w+)\S* (
 export async function* readLogs(
   http: Connection,
   path: string,
-  options: LogOptions = {},
+  options: TaskLogOptions = {},
 ): AsyncGenerator<LogLine> {
-  const { follow, tail, since } = options;
+  const { follow, tail, since, masked } = options;
   const query = {
     stdout: 1,
     stderr: 1,
@@ -60,6 +66,7 @@ export async function* readLogs(
     timestamps: 1,
     follow,
     tail,
+    masked,
     since: toUnixSeconds(since),
   };
   try {

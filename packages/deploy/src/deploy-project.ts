@@ -40,8 +40,8 @@ export async function deployProject(
   options: DeployOptions = {},
 ): Promise<DeployResult> {
   const { model, directory } = project;
-  const { onFailure, timeoutMs, message } = options;
-  const deployment = createDeployment(client, model.name, options);
+  const { onFailure, timeoutMs, message, withRegistryAuth } = options;
+  const deployment = { ...createDeployment(client, model.name, options), withRegistryAuth };
   // Read this first: the user may edit or commit while the builds run.
   const reading = readRevisionSource(deployment, { directory, message });
   const translated = await translate(deployment, project);

@@ -19,6 +19,8 @@ export interface Deployment {
   readonly stack: string;
   /** Builds and plans, but uploads and changes nothing. */
   readonly dryRun: boolean;
+  /** See `DeployOptions.withRegistryAuth`. */
+  readonly withRegistryAuth?: boolean | undefined;
   readonly env: Environment;
   readonly signal: AbortSignal;
   readonly emit: (event: DeployEvent) => void;

@@ -111,8 +111,8 @@ export type DeployEvent =
   | { readonly type: "service-failed"; readonly service: string; readonly message: string }
   /**
    * The last log lines of the task, after `task-failed` or `service-failed`. Left out if the
-   * service has had this event with the same lines. `problem` is the reason if they could not all
-   * be read.
+   * service has had this event with the same lines. Secret values are masked. `problem` is the
+   * reason if they could not all be read.
    */
   | {
       readonly type: "task-output";

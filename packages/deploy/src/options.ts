@@ -57,6 +57,11 @@ export interface DeployOptions extends ApplyOptions {
    * although they have data or `pull_policy: missing`. `true` means all. Default: none.
    */
   readonly pull?: boolean | readonly string[] | undefined;
+  /**
+   * Also sends the logins for public images, for example because their registry limits anonymous
+   * pulls. Default: false.
+   */
+  readonly withRegistryAuth?: boolean | undefined;
   /** What the managers do when a service fails. Default: `rollback`. */
   readonly onFailure?: "rollback" | "stop" | undefined;
   /** How long each service may take to become ready. Default: that of the managers. */

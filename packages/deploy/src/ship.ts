@@ -58,7 +58,7 @@ export async function shipSources(
     ...Array.from({ length: CONCURRENT_SOURCES_MAX }, () => work(others)),
   ]);
   if (!stop.signal.aborted) {
-    await details?.copyPrivateImages(shipment).catch((cause: unknown) => stop.abort(cause));
+    await details?.settleLogins(shipment).catch((cause: unknown) => stop.abort(cause));
   }
   stopListening();
   await Promise.all([shipment.builders.close(), shipment.cache.save()]);

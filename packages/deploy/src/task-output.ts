@@ -24,6 +24,7 @@ export function createOutputReporter({ client, emit, signal }: Deployment): Repo
     let problem: string | undefined;
     const options = {
       tail: FAILURE_LOG_LINES,
+      masked: true,
       signal: AbortSignal.timeout(DEPLOY_READ_TIMEOUT_MS),
     };
     try {

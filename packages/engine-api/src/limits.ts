@@ -198,3 +198,12 @@ export const FORWARDED_CONNECTIONS_MAX = 256;
 
 /** Frames of at most 64 KiB from a client that wait for the task, per forwarded connection. */
 export const FORWARD_WINDOW_FRAMES = 16;
+
+/** How long a registry may take to say whether a user has access to an image. */
+export const IMAGE_LOOKUP_TIMEOUT_MS = 10_000;
+
+/** The number of images of one request that are looked up at the same time. */
+export const IMAGE_LOOKUPS_AT_ONCE_MAX = 16;
+
+/** A longer line of a masked log is cut off. This bounds the search for secret values. */
+export const MASKED_LINE_BYTES_MAX = 8_192;

@@ -173,7 +173,7 @@ export { UNREAD_FEATURES } from "./swarm/objects/unread-features.ts";
 export { chooseCopyMethod, type CopyMethod } from "./swarm/ports/copy-methods.ts";
 export { LOG_SEARCH_TEXT_BYTES_MAX, logOriginOf, selectsLog } from "./swarm/ports/log-search.ts";
 export { deserializeError, serializeError } from "./swarm/ports/serialized-error.ts";
-export { imageRequestOf } from "./swarm/ports/image-request.ts";
+export { imageRequestOf, NO_REGISTRY_LOGIN } from "./swarm/ports/image-request.ts";
 export type { SerializedError } from "./swarm/ports/serialized-error.ts";
 export { USAGE_POINTS_MAX, USAGE_STEP_MS } from "./swarm/ports/task-usage.ts";
 export {
@@ -265,3 +265,5 @@ export {
 export { VOLUMES_FEATURE } from "./swarm/ports/volume-access.ts";
 export { textKeys } from "./swarm/store/tables/text-index.ts";
 export { ENCRYPTION_STAGES_FEATURE } from "./swarm/objects/network.ts";
+export { createMask, type Mask, type NamedValue, namedVariables } from "./helpers/mask.ts";
+export { decodeUtf8 } from "./helpers/utf8.ts";

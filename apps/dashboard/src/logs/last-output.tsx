@@ -5,7 +5,7 @@ import { useLog } from "./use-log.ts";
 export function LastOutput({ taskId }: { readonly taskId: string }) {
   const { lines, end } = useLog(
     { kind: "task", id: taskId },
-    { tail: LAST_OUTPUT_LINES, follow: false },
+    { tail: LAST_OUTPUT_LINES, follow: false, masked: true },
   );
   return (
     <div class="log last" role="group" aria-label="Last output" tabIndex={0}>

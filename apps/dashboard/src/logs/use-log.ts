@@ -23,13 +23,14 @@ export interface LogSource {
 /** Reads the log of a service, task or stack. */
 export function useLog(
   { kind, id }: LogSource,
-  options: { readonly tail: number; readonly follow: boolean },
+  options: { readonly tail: number; readonly follow: boolean; readonly masked?: boolean },
 ): Log {
   const path =
     kind === "stack"
       ? formatPath(endpoints.getStackLogs, { id }, (encoded) => encoded)
       : `/${kind}s/${id}/logs`;
-  const url = `/api${path}?${QUERY}&tail=${options.tail}&follow=${Number(options.follow)}`;
+  const query = options.masked === true ? `${QUERY}&masked=1` : QUERY;
+  const url = `/api${path}?${query}&tail=${options.tail}&follow=${Number(options.follow)}`;
   const [log, setLog] = useState<Log>({ lines: [] });
   const isLive = connection.value === "live";
   useEffect(() => {

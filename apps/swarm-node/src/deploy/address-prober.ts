@@ -27,13 +27,16 @@ export interface PageResult {
  */
 export class AddressProber {
   readonly #env: Environment;
+  readonly #mask: (text: string) => Promise<string>;
   readonly #targets = new Map<string, Promise<ProbeTarget>>();
   readonly #ports = new Set<number>();
   readonly #routeProbes = new Map<string, Promise<RouteProbeResult>>();
   readonly #obstacles: ConnectivityProblem[] = [];
   #pages = 0;
 
-  constructor(env: Environment) {
+  /** @param mask - Masks secret values in the text of a page. */
+  constructor(env: Environment, mask: (text: string) => Promise<string>) {
+    this.#mask = mask;
     this.#env = env;
   }
 
@@ -116,7 +119,10 @@ export class AddressProber {
     }
     const { status, excerpt } = page;
     if (status < 500) return { status };
-    return { status, problem: `server error ${status}${excerpt && `: ${excerpt}`}` };
+    return {
+      status,
+      problem: `server error ${status}${excerpt && `: ${await this.#mask(excerpt)}`}`,
+    };
   }
 
   renderWarnings(): string {

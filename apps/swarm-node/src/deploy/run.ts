@@ -20,6 +20,7 @@ import { hazardOptions } from "./hazards.ts";
 import type { JsonReport } from "./json-report.ts";
 import { describeNewVolumes, describeRestoredData } from "./plan.ts";
 import { withProgress } from "./live-progress.ts";
+import { withMaskedBuilds } from "./masking.ts";
 import { createProgressPrinter } from "./progress.ts";
 import { reportAddresses } from "./report-addresses.ts";
 import { readForDeployment, renderOverrides, requireSameVariables } from "./variables.ts";
@@ -39,6 +40,7 @@ export interface DeployFlags extends ApplyFlags {
   readonly pull?: true | readonly string[];
   readonly rollback: boolean;
   readonly point: boolean;
+  readonly withRegistryAuth: boolean;
   /** In nanoseconds. */
   readonly timeout?: number;
 }
@@ -80,6 +82,7 @@ export async function runDeploy(
     message: flags.message,
     pull: pullOf(flags, project),
     withoutPoint: !flags.point,
+    withRegistryAuth: flags.withRegistryAuth,
     onFailure: flags.rollback ? "rollback" : "stop",
     timeoutMs: flags.timeout && flags.timeout / 1e6,
     onEvent: (event) => {
@@ -91,8 +94,14 @@ export async function runDeploy(
       if (event.type === "planned") io.out(renderOverrides(project));
     },
   });
-  const result = await withProgress(name, io, (emit) =>
-    deployProject(client, project, deployOptions(emit)),
+  const result = await withMaskedBuilds(project, (masked) =>
+    withProgress(name, io, (emit) =>
+      deployProject(
+        client,
+        project,
+        deployOptions((event) => emit(masked(event))),
+      ),
+    ),
   );
   await printResult({ ...io, client, emit: createProgressPrinter(name, io) }, result, flags);
   if (result.revision !== undefined && !flags.detach) {

@@ -39,7 +39,8 @@ async function readLastOutput({ tasks }: Client, service: string): Promise<strin
   try {
     const [task] = await tasks.list({ filters: { service, "desired-state": "running" }, signal });
     if (task === undefined) return [];
-    for await (const { text } of tasks.logs(task.ID, { tail: PAGE_LOG_LINES, signal })) {
+    const options = { tail: PAGE_LOG_LINES, masked: true, signal };
+    for await (const { text } of tasks.logs(task.ID, options)) {
       lines.push(`    ${stripVTControlCharacters(text).trimEnd().slice(0, PAGE_LOG_CHARS_MAX)}`);
     }
   } catch (error) {

@@ -9,19 +9,19 @@ import { type ImageShipContext, pullImage } from "./engines.ts";
 export type ImageCopy = NonNullable<ContainerSpecJson["ImageCopy"]>;
 
 /**
- * Whether the registry may refuse the image without a login.
+ * Whether the registry serves the image without a login.
  * @param isResolved - Whether it has answered with the login in this deployment.
  */
-export async function needsLogin(
+export async function visibilityOf(
   shipment: ImageShipContext,
   image: string,
   isResolved: boolean,
-): Promise<boolean> {
+): Promise<"public" | "private" | "unknown"> {
   const lookup = await lookUpImage(shipment, { image });
-  if ("digest" in lookup) return false;
-  if (lookup.failure === "denied" || lookup.failure === "absent") return true;
+  if ("digest" in lookup) return "public";
+  if (lookup.failure === "denied" || lookup.failure === "absent") return "private";
   // The registry may limit only anonymous requests. If it is away, a later deployment copies.
-  return isResolved && isNew(shipment, image);
+  return isResolved && isNew(shipment, image) ? "private" : "unknown";
 }
 
 /**

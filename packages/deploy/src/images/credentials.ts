@@ -38,6 +38,9 @@ export function encodeHeader(value: object): string {
   return text.replaceAll("+", "-").replaceAll("/", "_");
 }
 
+/** The header without a login. It makes the managers forget the login that a service has. */
+export const NO_LOGIN: string = encodeHeader({});
+
 async function credentialsAt(
   serveraddress: string,
   env: Environment,

@@ -1,7 +1,8 @@
 // What a task's spec says about its image, apart from the name.
 import type { TaskSpecJson } from "@waggle/client";
 import type { ImageConfig, Platform } from "../artifacts/ship-context.ts";
-import { copyImage, type ImageCopy, needsLogin } from "./copy-image.ts";
+import { copyImage, type ImageCopy, visibilityOf } from "./copy-image.ts";
+import { NO_LOGIN } from "./credentials.ts";
 import type { ImageShipContext } from "./engines.ts";
 
 /**
@@ -26,14 +27,21 @@ export class ImageDetails {
     }
   }
 
-  /** Gives the managers a copy of each image that needs a login, since the login may expire. */
-  async copyPrivateImages(shipment: ImageShipContext): Promise<void> {
-    const { client, dryRun, signal } = shipment;
-    const logins = dryRun ? [] : [...this.logins].filter(([image]) => image.includes("@"));
+  /**
+   * Drops the logins of public images. Gives the managers a copy of each image that needs its
+   * login, since the login may expire.
+   */
+  async settleLogins(shipment: ImageShipContext): Promise<void> {
+    const { client, dryRun, withRegistryAuth, signal } = shipment;
+    const logins = [...this.logins].filter(([, login]) => login !== NO_LOGIN);
     const lacksCopy = async (image: string): Promise<boolean> => {
       const known = this.#copies.get(image);
-      if (known === undefined) return needsLogin(shipment, image, this.platforms.has(image));
-      return !(await client.artifacts.has(known.Digest, { signal }));
+      if (known !== undefined) {
+        return !dryRun && !(await client.artifacts.has(known.Digest, { signal }));
+      }
+      const visibility = await visibilityOf(shipment, image, this.platforms.has(image));
+      if (visibility === "public" && withRegistryAuth !== true) this.logins.set(image, NO_LOGIN);
+      return visibility === "private" && image.includes("@") && !dryRun;
     };
     const lacking = await Promise.all(logins.map(([image]) => lacksCopy(image)));
     // One after the other, since each copy loads the manager's disk.

@@ -93,10 +93,14 @@ export async function lookUpImage(
   return engine ? queryRegistry({ client: engine.api, signal }, query) : answer;
 }
 
-/** The lookups of one image in one deployment. Its services share them, and so get one digest. */
+/**
+ * The lookups of one image in one deployment. Its services share them, and so get one digest. The
+ * login leaves this machine only after the registry has refused a lookup without it.
+ */
 export class ImageLookups {
   readonly #shipment: LookupContext;
   readonly #query: RegistryQuery;
+  #isPublic = false;
   #first: Promise<RegistryLookup> | undefined;
   #last: Promise<RegistryLookup> | undefined;
 
@@ -105,14 +109,29 @@ export class ImageLookups {
     this.#query = query;
   }
 
+  /** Whether the registry has named the image without a login. */
+  get isPublic(): boolean {
+    return this.#isPublic;
+  }
+
   /** The result of one short attempt. */
   once(): Promise<RegistryLookup> {
-    return (this.#first ??= lookUpImage(this.#shipment, this.#query));
+    return (this.#first ??= this.#attempt(REGISTRY_TIMEOUT_MS));
   }
 
   /** Asks again while the failure is one of an outage. The first caller defines that. */
   patiently(isOutage: (lookup: FailedLookup) => boolean): Promise<RegistryLookup> {
     return (this.#last ??= this.#repeat(isOutage));
+  }
+
+  async #attempt(timeoutMs: number): Promise<RegistryLookup> {
+    const { image, registryAuth } = this.#query;
+    const anonymous = await lookUpImage(this.#shipment, { image, timeoutMs });
+    this.#isPublic = "digest" in anonymous;
+    if ("digest" in anonymous || registryAuth === undefined) return anonymous;
+    // A registry that is overloaded may limit only anonymous requests.
+    if (anonymous === TIMED_OUT || anonymous.failure === "no-route") return anonymous;
+    return lookUpImage(this.#shipment, { image, registryAuth, timeoutMs });
   }
 
   async #repeat(isOutage: (lookup: FailedLookup) => boolean): Promise<RegistryLookup> {
@@ -126,7 +145,7 @@ export class ImageLookups {
       if ("digest" in lookup || !isOutage(lookup) || timeoutMs <= 0) break;
       emit({ type: "registry-retry", image: this.#query.image, reason: lookup.why, pauseMs });
       await sleep(clock, pauseMs, signal);
-      lookup = await lookUpImage(this.#shipment, { ...this.#query, timeoutMs });
+      lookup = await this.#attempt(timeoutMs);
     }
     return lookup;
   }

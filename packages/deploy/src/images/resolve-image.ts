@@ -1,5 +1,5 @@
 import { missingDockerfileOf } from "./build-plan.ts";
-import { credentialsFor, encodeHeader } from "./credentials.ts";
+import { credentialsFor, encodeHeader, NO_LOGIN } from "./credentials.ts";
 import { type BuildSource, findImage, type ImageShipContext } from "./engines.ts";
 import {
   isFromRegistry,
@@ -83,7 +83,8 @@ async function newestImage(resolution: Resolution): Promise<string> {
   if (missing !== undefined && resolution.pullPolicy === undefined && !isFromRegistry(current)) {
     shipment.notify(image, `is pulled, because there is no ${missing} to build it`);
   }
-  const wouldReplace = registryAuth !== undefined && (await managerKeepsOwn(resolution, lookup));
+  const isCopied = registryAuth !== undefined && !lookups.isPublic;
+  const wouldReplace = isCopied && (await managerKeepsOwn(resolution, lookup));
   return wouldReplace
     ? pulled(resolution, image)
     : pulled(resolution, `${image}@${lookup.digest}`, lookup);
@@ -187,11 +188,14 @@ async function localImage(resolution: Resolution, why: string): Promise<string> 
 
 /** Records what the nodes need to pull the reference, and returns it. */
 function pulled(
-  { shipment, registryAuth }: Resolution,
+  { shipment, registryAuth, lookups }: Resolution,
   reference: string,
   found?: FoundImage,
 ): string {
-  if (registryAuth !== undefined) shipment.onRegistryAuth?.(reference, registryAuth);
+  if (registryAuth !== undefined) {
+    const isUnneeded = lookups.isPublic && shipment.withRegistryAuth !== true;
+    shipment.onRegistryAuth?.(reference, isUnneeded ? NO_LOGIN : registryAuth);
+  }
   if (found !== undefined) shipment.onPlatforms?.(reference, found.platforms);
   return reference;
 }

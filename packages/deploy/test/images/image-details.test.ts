@@ -37,7 +37,7 @@ function setup(running: Record<string, TaskSpecJson>, answers: object[] = [], dr
   const images = new ImageDetails(new Map(Object.entries(running)));
   images.logins.set(Image, "login");
   const copy = async () => {
-    await images.copyPrivateImages(shipment);
+    await images.settleLogins(shipment);
     return images.complete("web", task()).ContainerSpec.ImageCopy;
   };
   const platforms = (given = task()) => images.complete("web", given).Placement?.Platforms;
@@ -64,6 +64,16 @@ test("only an image that needs the login is copied, and not in a dry run", async
   expect(await setup({}, [refusal(401), ImageCopy]).copy()).toEqual(ImageCopy);
   expect(await setup({}, [{ Descriptor: { digest } }, ImageCopy]).copy()).toBeUndefined();
   expect(await setup({}, [refusal(401), ImageCopy], true).copy()).toBeUndefined();
+});
+
+test.each([false, true])("only a public image loses its login (dry run: %s)", async (dryRun) => {
+  const logins = [];
+  for (const answer of [{ Descriptor: { digest } }, refusal(401), refusal(500)]) {
+    const { images, copy } = setup({}, [answer, ImageCopy], dryRun);
+    await copy();
+    logins.push(images.logins.get(Image));
+  }
+  expect(logins).toEqual([btoa("{}"), "login", "login"]);
 });
 
 test("a copy is made again only if the managers have lost it", async () => {

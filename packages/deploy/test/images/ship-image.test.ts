@@ -206,8 +206,10 @@ test("with pull_policy never, the managers get no login with which to copy the i
 
 test("with pull_policy missing, no private image replaces the manager's own", async () => {
   const RepoDigests: string[] = [];
-  const { client } = createManager(() =>
-    Promise.resolve({ Descriptor: { digest: DIGEST }, RepoDigests }),
+  const { client } = createManager((_method, path, options) =>
+    path.startsWith("/distribution/") && !options?.headers?.["x-registry-auth"]
+      ? failing(401)()
+      : Promise.resolve({ Descriptor: { digest: DIGEST }, RepoDigests }),
   );
   Object.assign(client, { version: () => Promise.resolve({ Os: "linux", Arch: "amd64" }) });
   const DOCKER_AUTH_CONFIG = JSON.stringify({ auths: { "example.test": { auth: btoa("a:b") } } });
@@ -237,11 +239,13 @@ test("an image that a dry run has seen is still uploaded", async () => {
   expect(manager.uploads).toHaveLength(4);
 });
 
-test("a tag gets its digest, with the user's credentials", async () => {
+test("a tag gets its digest, with the user's credentials only if its registry wants them", async () => {
   const sent: unknown[] = [];
+  let isPublic = false;
   const { client } = createManager((_method, path, options) => {
-    sent.push(path, options?.headers?.["x-registry-auth"]);
-    return Promise.resolve({ Descriptor: { digest: DIGEST } });
+    const login = options?.headers?.["x-registry-auth"];
+    sent.push(path, login);
+    return isPublic || login ? Promise.resolve({ Descriptor: { digest: DIGEST } }) : failing(401)();
   });
   const auths = { "https://example.test": { auth: btoa("ada:a:b") } };
   const folder = await folderWith({ "config.json": JSON.stringify({ auths }) });
@@ -253,7 +257,8 @@ test("a tag gets its digest, with the user's credentials", async () => {
   const account = (): unknown =>
     JSON.parse(Buffer.from(given.get(reference)!, "base64url").toString());
   expect(reference).toBe(`${WEB.image}@${DIGEST}`);
-  expect(sent).toEqual([`/distribution/${WEB.image}/json`, given.get(reference)]);
+  const path = `/distribution/${WEB.image}/json`;
+  expect(sent).toEqual([path, undefined, path, given.get(reference)]);
   expect(account()).toEqual({ serveraddress: "example.test", username: "ada", password: "a:b" });
 
   await writeFile(join(folder, "config.json"), '{ "credsStore": "test" }');
@@ -261,6 +266,12 @@ test("a tag gets its digest, with the user's credentials", async () => {
   writeFileSync(join(folder, "docker-credential-test"), helper, { mode: 0o755 });
   await ship(WEB, options);
   expect(account()).toMatchObject({ username: "bob", password: "c" });
+
+  [isPublic, sent.length] = [true, 0];
+  await ship(WEB, options);
+  expect([sent, account()]).toEqual([[path, undefined], {}]);
+  await ship(WEB, { ...options, withRegistryAuth: true });
+  expect(account()).toMatchObject({ username: "bob" });
 });
 
 test.each(["missing", "never"])("pull_policy %s keeps the service's image", async (pullPolicy) => {

@@ -5,6 +5,7 @@ import { isRestricted, accessDenied, requireAccess, requireOwnService } from "..
 import type { EnginePorts } from "../ports.ts";
 import { logsFor } from "./caller-logs.ts";
 import { requireControl } from "./control.ts";
+import { type AskRegistry, requireImageAccess } from "./image-access.ts";
 import { type ResultFilter, METHODS } from "./methods.ts";
 
 /** The docker command prints it in place of a join token. */
@@ -17,11 +18,15 @@ const NO_TOKEN = "only-for-administrators";
 type EveryPort = { readonly [K in keyof Required<EnginePorts>]: EnginePorts[K] | undefined };
 
 /** Returns the API's dependencies, restricted to what the caller may do. */
-export function portsFor(ports: EnginePorts, caller: Caller | undefined): EnginePorts {
+export function portsFor(
+  ports: EnginePorts,
+  caller: Caller | undefined,
+  askRegistry: AskRegistry,
+): EnginePorts {
   if (caller === undefined) return ports;
   const control: EnginePorts["control"] = () => {
     const api = ports.control();
-    return api && controlFor(api, caller);
+    return api && controlFor(api, caller, askRegistry);
   };
   if (!isRestricted(caller)) return { ...ports, control };
   const refuse = (): Promise<never> =>
@@ -37,7 +42,7 @@ export function portsFor(ports: EnginePorts, caller: Caller | undefined): Engine
       join: refuse,
       leave: refuse,
     },
-    logs: logsFor(ports, () => controlFor(requireControl(ports), caller), caller),
+    logs: logsFor(ports, () => controlFor(requireControl(ports), caller, askRegistry), caller),
     tasks: tasks && {
       access: async (task, options) => {
         requireOwnService(caller, "enter a task of", task.service);
@@ -99,11 +104,14 @@ type AnyMethod = (request: unknown, options?: ReadOptions) => Promise<unknown>;
  * reveal or change more than the caller may. The manager hides other stacks from a user of some
  * stacks, and the rules here remove secrets.
  */
-function controlFor(control: ControlApi, caller: Caller): ControlApi {
+function controlFor(control: ControlApi, caller: Caller, askRegistry: AskRegistry): ControlApi {
   const methods = control as unknown as Readonly<Record<string, AnyMethod>>;
   const api: Record<string, AnyMethod> = {};
   for (const [method, rule] of Object.entries(METHODS)) {
     api[method] = async (request, options) => {
+      if (caller.role === "deploy") {
+        await requireImageAccess({ caller, control, askRegistry }, method, request);
+      }
       if (rule === "write") return control.writeAs({ caller, method, request });
       if (rule === "admin") requireAccess(caller, "admin", "read this");
       const isOwnRead = rule === "checked" || isStackUser(caller);

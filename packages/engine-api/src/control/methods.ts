@@ -148,6 +148,7 @@ export const METHODS: { readonly [M in MethodName]: AccessRule<M> } = {
 
   // Variables
   listVariables: "checked",
+  maskTaskOutput: "checked",
   listStacksWithVariables: "admin",
   updateVariables: "write",
 

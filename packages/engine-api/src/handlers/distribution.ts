@@ -4,13 +4,11 @@ import { executorFor } from "@waggle/swarm-state/internal";
 import { queryEngine, readResponseText } from "../engine/query-engine.ts";
 import { forwardToEngine } from "../engine/forward.ts";
 import { requestHeaders } from "../engine/headers.ts";
+import { isImageName } from "../engine/registry-lookup.ts";
 import { proxyRequest } from "../engine/proxy.ts";
 import { type Exchange, json, type Reply } from "../http/exchange.ts";
 import type { EnginePorts } from "../ports.ts";
 import type { Router } from "../server/router.ts";
-
-/** A valid image name. The pattern prevents path traversal in the Engine's API. */
-const IMAGE_NAME = /^[\w[][\w.:@\]-]*(?:\/\w[\w.:@-]*)*$/;
 
 /**
  * The docker command asks for an image's digest and adds it to the spec, so that all nodes run the
@@ -35,12 +33,12 @@ async function inspect(exchange: Exchange): Promise<Reply> {
 }
 
 /**
- * Looks up an image for the role `deploy`. This is the role's only request that reaches the Engine;
+ * Looks up an image for the role `deploy`. Only such lookups reach the Engine for this role;
  * its tasks could make a node query the same registry anyway.
  */
 async function inspectForUser(exchange: Exchange, image: string): Promise<Reply> {
   const engine = exchange.lookupEngine?.();
-  if (engine === undefined || !IMAGE_NAME.test(image)) return withoutDigest();
+  if (engine === undefined || !isImageName(image)) return withoutDigest();
   return proxyRequest(engine, exchange, {
     path: `/distribution/${image}/json`,
     rewrite: withoutErrorText,

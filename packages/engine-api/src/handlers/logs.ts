@@ -10,6 +10,7 @@ import type { Exchange, HandledReply } from "../http/exchange.ts";
 import { booleanParameter, timeParameter } from "../http/query.ts";
 import { STACK_LOG_TASKS_MAX } from "../limits.ts";
 import { streamType } from "../logs/encode-lines.ts";
+import { maskedLogs } from "../logs/masked-logs.ts";
 import { type LogSource, type LogStreamOptions, streamLogs } from "../logs/stream-logs.ts";
 import { findById, findService, findTask } from "../lookups/objects.ts";
 import type { LogsPort } from "../ports.ts";
@@ -40,7 +41,11 @@ export function addLogHandlers(router: Router): void {
     const task = await findTask(exchange);
     requireOwnService(exchange.caller, "read the logs of", task.service);
     const { tty } = task.spec.container;
-    return stream(exchange, { ...options, tty }, { tasks: [task], listCurrentTasks: undefined });
+    const { ports, query } = exchange;
+    const isMasked = booleanParameter(query, "masked");
+    const logs = isMasked ? maskedLogs(ports.logs, requireControl(ports)) : ports.logs;
+    const source = { tasks: [task], listCurrentTasks: undefined };
+    return stream(exchange, { ...options, tty }, source, logs);
   });
   router.serve(endpoints.getStackLogs, "deploy", streamStack);
 }

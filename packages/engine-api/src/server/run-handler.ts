@@ -1,6 +1,7 @@
 import { requireAccess } from "../access/access.ts";
 import { isMutatingRequest, recordRequest, type RequestLog } from "../control/audit.ts";
 import { portsFor } from "../control/caller-ports.ts";
+import { registryLookupOf } from "../engine/registry-lookup.ts";
 import { toApiError } from "../errors.ts";
 import type { Exchange, Reply } from "../http/exchange.ts";
 import type { DeclaredHandler } from "./router.ts";
@@ -14,7 +15,8 @@ export async function runHandler(
   const { caller, request } = given;
   if (caller === undefined) return handler(given);
   const lookupEngine = () => given.ports.engine?.();
-  const exchange = { ...given, ports: portsFor(given.ports, caller), lookupEngine };
+  const ports = portsFor(given.ports, caller, registryLookupOf(given.ports));
+  const exchange = { ...given, ports, lookupEngine };
   const isLogged = access !== "read" || isMutatingRequest(request);
   try {
     requireAccess(caller, access, action);

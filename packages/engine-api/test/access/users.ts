@@ -43,7 +43,8 @@ export const UNTIL = "until=1794000000";
 export async function openUsers(more: Partial<EnginePorts> = {}): Promise<Users> {
   const engine = await openEngine({ now: () => 1_793_000_000_000, access: () => ({}) });
   const docker = await openFakeEngine(`${engine.socketPath}.engine`);
-  docker.answer = (_request, response) => response.writeHead(404).end("{}");
+  docker.answer = ({ url = "" }, response) =>
+    response.writeHead(url.startsWith("/distribution/") ? 200 : 404).end("{}");
   engine.engineSocket = docker.socketPath;
   const history = createEventHistory(engine.swarm.store);
   const log: object[] = [];

@@ -99,7 +99,7 @@ const docker: readonly (readonly [table: string, fields: string])[] = [
 
 /**
  * Every query parameter that the command line of Docker 28 and 29 sends for a swarm, and those of
- * `swarm-node ca`.
+ * `swarm-node ca` and `swarm-node deploy`.
  */
 const parameters: Readonly<Record<string, string>> = {
   "POST /swarm/leave": "force",
@@ -113,7 +113,7 @@ const parameters: Readonly<Record<string, string>> = {
   "POST /services/:id/update": "version registryAuthFrom rollback",
   "GET /services/:id/logs": "stdout stderr follow tail since timestamps details",
   "GET /tasks": "filters limit after",
-  "GET /tasks/:id/logs": "stdout stderr follow tail since timestamps details",
+  "GET /tasks/:id/logs": "stdout stderr follow tail since timestamps details masked",
   "GET /secrets": "filters",
   "POST /secrets/:id/update": "version",
   "GET /configs": "filters",

@@ -118,7 +118,11 @@ export async function startAgent(
     }
   });
   identity.onStored(() => agent.refreshDescription());
-  agent.subscribe((event) => options.logger.debug("agent", { event }));
+  agent.subscribe((event) => {
+    // The texts of a status can quote secrets, which only managers can mask.
+    const status = event.type === "task:status" ? { status: event.status.state } : {};
+    options.logger.debug("agent", { event: { ...event, ...status } });
+  });
   const diskMeter = openDiskMeter(options, agent, local.describe());
   serveAgent(agent, options.relay.relay, {
     ...options,

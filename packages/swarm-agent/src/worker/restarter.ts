@@ -146,7 +146,8 @@ export class Restarter {
       await next.prepare(options);
       signal.throwIfAborted();
       if (!runner.isWanted()) throw new Error("the task was stopped");
-      logger.info("restarting a task without managers", { taskId: task.id, count, error });
+      // The task's error stays out of the log: only managers can mask the secrets that it quotes.
+      logger.info("restarting a task without managers", { taskId: task.id, count });
       const endsMs = [...(this.#endsMs.get(task.id) ?? []), endedAtMs];
       // The restart policy considers only this many exits.
       if (endsMs.length > task.spec.restart.maxAttempts) endsMs.shift();

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { mkdir, readdir, truncate, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { openTaskStore } from "../../src/worker/task-store.ts";
@@ -28,6 +28,29 @@ test("loads the stored assignment, and the task's own status if there is one", a
     ],
     damaged: [],
   });
+});
+
+test("no record keeps a registry login, and a task that still needs one is forgotten", async () => {
+  const folder = await testFolder();
+  const store = await openTaskStore(folder);
+  const [earlier, running, unstarted] = ["a", "b", "c"].map((name) => {
+    const task = testTask({ id: id(name) });
+    const container = { ...task.spec.container, registryAuth: "the-login" };
+    return { ...task, spec: { ...task.spec, container } };
+  });
+  for (const task of [earlier!, running!, unstarted!]) await store.putTask(task);
+  await store.putStatus(running!.id, { ...running!.status, state: "running" });
+  const fileOf = (name: string): string => join(folder, "tasks", name, "task.json");
+  const record = { format: "waggle-task", version: 1, value: earlier };
+  await writeFile(fileOf(earlier!.id), JSON.stringify(record));
+  const { tasks } = await store.load();
+  expect(tasks.map(({ task }) => task.spec.container.registryAuth)).toEqual([
+    "the-login",
+    undefined,
+  ]);
+  const names = await readdir(join(folder, "tasks"));
+  expect(names).toEqual([earlier!.id, running!.id]);
+  for (const name of names) expect(await readFile(fileOf(name), "utf8")).not.toContain("the-login");
 });
 
 test("damaged records are reported and do not affect the others", async () => {

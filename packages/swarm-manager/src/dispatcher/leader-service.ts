@@ -2,6 +2,7 @@ import { taskStateRank } from "@waggle/swarm-state/internal";
 import type { Node, NodeStatus, SwarmStore, Transaction } from "@waggle/swarm-state";
 import { ControlError, throwAsControlError } from "../errors.ts";
 import { chunksOf } from "../internal/chunks.ts";
+import { createStatusMasker } from "../rules/task-mask.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { isTooLarge, writeWithSplitting } from "../internal/write-with-splitting.ts";
 import { RESTARTING_MESSAGE } from "../rules/node-restart.ts";
@@ -91,11 +92,16 @@ async function writeInParts<T>(
   }
 }
 
-/** Stores task statuses. Ignores states that precede the stored one, and unchanged statuses. */
+/**
+ * Stores task statuses. Ignores states that precede the stored one, and unchanged statuses. Secret
+ * values are masked here, so no explanation, event or alert can quote them.
+ */
 function writeStatuses(tx: Transaction, statuses: readonly ReportedStatus[], nowMs: number): void {
-  for (const { nodeId, taskId, status } of statuses) {
+  const masked = createStatusMasker(tx);
+  for (const { nodeId, taskId, status: reported } of statuses) {
     const task = tx.get("task", taskId);
     if (task?.nodeId !== nodeId) continue;
+    const status = masked(task, reported);
     if (taskStateRank(status.state) < taskStateRank(task.status.state)) continue;
     // `complete` is the result of a job, and must stay. An agent that could not persist it reports
     // a different final state after a restart.

@@ -61,6 +61,35 @@ describe("a status", () => {
   });
 });
 
+test("a status is stored without the task's stored variables, secrets and login", async () => {
+  const { store, leaderService } = await openService();
+  const { spec, ...plain } = task("b", "n1");
+  const file = { name: "key", uid: "0", gid: "0", mode: 0o444 };
+  const container = {
+    ...spec.container,
+    secrets: [{ id: idOf("s"), name: "key", file }],
+    registryAuth: btoa(JSON.stringify({ username: "deployer", password: "from-login" })),
+  };
+  const service = { name: "shop_web", labels: { "com.docker.stack.namespace": "shop" } };
+  const items = [{ name: "DSN", value: "from-variable", updatedAtMs: 0 }];
+  await store.update((tx) => {
+    tx.create({ kind: "variables", id: idOf("v"), name: "shop", items });
+    const content = { name: "key", labels: {}, data: btoa("from-secret\n") };
+    tx.create({ kind: "secret", id: idOf("s"), spec: content });
+  });
+  await create(store, { ...plain, service, spec: { ...spec, container } });
+  const localRestarts = { count: 1, endedAtMs: 0, error: "deployer: from-login" };
+  const texts = { message: "a from-variable", error: "from-secret", localRestarts };
+  await leaderService.reportStatuses({
+    statuses: [{ nodeId: idOf("n1"), taskId: idOf("b"), status: taskStatus("failed", texts) }],
+  });
+  expect(store.view().get("task", idOf("b"))!.status).toMatchObject({
+    message: "a [value of DSN]",
+    error: "[value of key]",
+    localRestarts: { error: "deployer: [value of the registry login]" },
+  });
+});
+
 test("statuses of large tasks are written although they do not fit one log entry together", async () => {
   const store = openStore();
   const ids = Array.from({ length: 40 }, (_, at) => `t${at}x`);

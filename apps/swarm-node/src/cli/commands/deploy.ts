@@ -23,6 +23,7 @@ export function addDeployCommand(program: CliCommand, io: CliIo): void {
       "--pull [service...]",
       "get the newest image of each tag, also for services with data (default: all services)",
     )
+    .flag("--with-registry-auth", "send your registry logins also for public images")
     .option("--no-rollback", "leave a failed deployment in place for debugging")
     .option("--no-point", "do not create a recovery point of the volumes first")
     .option("--timeout <duration>", "how long each service may take to become ready", duration)

@@ -120,27 +120,33 @@ async function findService(
       `the project ${project.model.name} has no service ${key}, and none of this name is deployed.`,
     );
   }
-  const [{ shipService }, { serviceName }, { withProgress }] = await Promise.all([
-    import("@waggle/deploy"),
-    import("@waggle/compose/stack"),
-    import("../../deploy/live-progress.ts"),
-  ]);
+  const [{ shipService }, { serviceName }, { withProgress }, { withMaskedBuilds }] =
+    await Promise.all([
+      import("@waggle/deploy"),
+      import("@waggle/compose/stack"),
+      import("../../deploy/live-progress.ts"),
+      import("../../deploy/masking.ts"),
+    ]);
   const Service = serviceName(project.model.name, key);
   if (await isCancelledJob(client, project.model.name, Service)) return { Service };
   // `deploy` prints the notices of the other services.
   const path = `${Object.hasOwn(project.model.services, key) ? "services" : "jobs"}.${key}.`;
   // eslint-disable-next-line waggle/codes -- This searches for a key of the Compose file, not for our words.
   const isOwn = ({ message }: Notice): boolean => message.includes(path);
-  const Stack = await withProgress(project.model.name, { ...io, out: io.err }, (print) =>
-    shipService(client, project, Service, {
-      ...hazardOptions(command.opts<OnceFlags>(), io),
-      env: io.env,
-      signal: io.signal,
-      onEvent: (event) =>
-        print(
-          event.type === "translated" ? { ...event, notices: event.notices.filter(isOwn) } : event,
-        ),
-    }),
+  const Stack = await withMaskedBuilds(project, (masked) =>
+    withProgress(project.model.name, { ...io, out: io.err }, (print) =>
+      shipService(client, project, Service, {
+        ...hazardOptions(command.opts<OnceFlags>(), io),
+        env: io.env,
+        signal: io.signal,
+        onEvent: (event) =>
+          print(
+            event.type === "translated"
+              ? { ...event, notices: event.notices.filter(isOwn) }
+              : masked(event),
+          ),
+      }),
+    ),
   );
   return { Service, Stack };
 }

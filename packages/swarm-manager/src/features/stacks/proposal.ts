@@ -6,7 +6,12 @@ import type {
   StackService,
   View,
 } from "@waggle/swarm-state";
-import { imageRepository, renameRouteSecrets, toStackService } from "@waggle/swarm-state/internal";
+import {
+  imageRepository,
+  NO_REGISTRY_LOGIN,
+  renameRouteSecrets,
+  toStackService,
+} from "@waggle/swarm-state/internal";
 import { list, networkSpecSchema, stackServiceSchema } from "@waggle/swarm-state/schema";
 import { validateName } from "../../control/validate/values.ts";
 import { validateNetwork } from "../../control/validate/network.ts";
@@ -161,15 +166,16 @@ async function fromSpec(context: ForkWork, stack: string, spec: StackSpec): Prom
 
 /**
  * A service keeps its credentials while its image comes from the same place. For the role `deploy`,
- * that is the repository.
+ * that is the repository. An empty login removes them.
  */
 function withCredentials({ fork, caller }: ForkWork, { spec }: StackService): StackService["spec"] {
   const placeOf = isRestricted(caller) ? imageRepository : originOf;
   const { container } = spec.task;
   const live = fork.view().byName("service", spec.name)?.spec.task.container;
   const isSamePlace = live !== undefined && placeOf(live.image) === placeOf(container.image);
-  if (container.registryAuth !== undefined || !isSamePlace) return spec;
-  const { registryAuth } = live;
+  const login = container.registryAuth ?? (isSamePlace ? live.registryAuth : undefined);
+  const registryAuth = login === NO_REGISTRY_LOGIN ? undefined : login;
+  if (registryAuth === container.registryAuth) return spec;
   return { ...spec, task: { ...spec.task, container: { ...container, registryAuth } } };
 }
 

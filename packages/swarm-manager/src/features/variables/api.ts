@@ -20,6 +20,14 @@ export interface VariableReads {
   listVariables(stack: string): Promise<readonly Variable[]>;
   /** The names of the stacks that have variables, deployed or not. */
   listStacksWithVariables(): Promise<readonly string[]>;
+  /**
+   * Masks the stored variables and secrets of a task in lines of its output. Only for users who may
+   * deploy its stack.
+   */
+  maskTaskOutput(request: {
+    readonly id: string;
+    readonly texts: readonly string[];
+  }): Promise<readonly string[]>;
 }
 
 /** The writes of the control API for the variables of stacks. */

@@ -6,9 +6,11 @@ import { validateName } from "../../control/validate/values.ts";
 import { invalid } from "../../errors.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { anyText, checkParameters } from "../../requests.ts";
-import { isRestricted, requireStackAccess } from "../../rules/ownership.ts";
+import { isRestricted, requireOwner, requireStackAccess } from "../../rules/ownership.ts";
 import { isRunningStack } from "../../rules/stack-members.ts";
 import { findVariables } from "../../rules/variables.ts";
+import { requireObject } from "../../require.ts";
+import { maskOf } from "../../rules/task-mask.ts";
 import type { VariableReads, VariableUpdate, VariableWrites } from "./api.ts";
 import {
   VARIABLE_NAME_MAX,
@@ -35,6 +37,11 @@ export const variableReads: ReadMethods<VariableReads> = {
     return findVariables(view, stack)?.items ?? [];
   },
   listStacksWithVariables: (view) => [...view.list("variables")].map(({ name }) => name).sort(),
+  maskTaskOutput: (view, { id, texts }, { caller }) => {
+    const task = requireObject(view, "task", id);
+    requireOwner(caller, "read the logs of", task.service);
+    return texts.map(maskOf(view, task));
+  },
 };
 
 export const variableWrites: WriteMethods<VariableWrites> = {

@@ -1,6 +1,8 @@
 import type { Caller } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { VARIABLE_VALUE_MAX } from "../../../src/features/variables/limits.ts";
+import { create } from "../../support/open-store.ts";
+import { task } from "../../support/samples.ts";
 import { StagedStack } from "../stacks/staged-stack.ts";
 
 function requestOf(values: Record<string, string>, remove: string[] = [], stack = "shop") {
@@ -22,6 +24,20 @@ test("changes at the same time all count, and the last removal leaves nothing", 
   expect(await read("Shop")).toEqual([]);
   await update({}, ["A", "B", "C"]);
   expect(store.view().count("variables")).toBe(0);
+});
+
+test("only a user of its stack gets a task's output masked, since a result confirms a guess", async () => {
+  const { api, store, update } = await setup();
+  await update({ DB_PASSWORD: "hunter2" });
+  const service = { name: "shop_web", labels: { "com.docker.stack.namespace": "shop" } };
+  const own = { ...task("a", ""), service };
+  await create(store, own);
+  const request = { id: own.id, texts: ["is hunter2"] };
+  const maskFor = (role: Caller["role"], stacks: string[]) =>
+    api.readAs({ caller: { name: "ci", role, stacks }, method: "maskTaskOutput", request });
+  expect(await maskFor("deploy", ["shop"])).toEqual(["is [value of DB_PASSWORD]"]);
+  await expect(maskFor("deploy", ["blog"])).rejects.toThrow("not found");
+  await expect(maskFor("read", [])).rejects.toThrow("may not read the logs");
 });
 
 const LONG = "hunter2".padEnd(VARIABLE_VALUE_MAX);

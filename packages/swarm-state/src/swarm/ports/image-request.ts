@@ -3,6 +3,9 @@ import { followsCompose, IMAGE_LABEL, PULL_POLICY_LABEL } from "../objects/compo
 import type { ContainerSpec } from "../objects/container-spec.ts";
 import type { Task } from "../objects/task.ts";
 
+/** The value of `registryAuth` that Docker's clients send if they have no login: `{}` in Base64. */
+export const NO_REGISTRY_LOGIN = "e30=";
+
 /** The parameters that a node needs to pull a task's image. */
 export interface ImageRequest extends Pick<ContainerSpec, "image" | "imageCopy" | "registryAuth"> {
   /** Whether the service comes from a Compose file. */

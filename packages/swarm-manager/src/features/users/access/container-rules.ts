@@ -5,6 +5,7 @@ import {
   EXTERNAL_VOLUME_LABEL,
   PIN_VOLUMES_LABEL,
   STACK_LABEL,
+  STORED_IMAGE_HOST,
 } from "@waggle/swarm-state/internal";
 import { any, each, fields, keys, never, oneOf, type Rule } from "./field-rules.ts";
 import { ownerText, owns, ownsStack, stackOfName } from "../../../rules/ownership.ts";
@@ -56,6 +57,9 @@ const BUILT_IMAGE = /^(?:(?:index\.)?docker\.io\/)?(?:library\/)?([\w.-]+)(?:[:@
 const imageName: Rule<string> = (image, scope) => {
   if (executorFor(image) === "process") return "a process without a container";
   if (IMAGE_ID.test(image)) return "the id of an image instead of its name";
+  // Nodes have such tags for the uploaded and private images of all stacks.
+  if (image.startsWith(`${STORED_IMAGE_HOST}/`) && /^[^@]*:/.test(image))
+    return `a tag of ${STORED_IMAGE_HOST}`;
   const stack = stackOfName(scope, BUILT_IMAGE.exec(image)?.[1] ?? "");
   if (stack === undefined || ownsStack(scope.caller, stack)) return undefined;
   return `the image ${image}, which is a name of stack ${stack}`;
