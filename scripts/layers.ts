@@ -67,7 +67,7 @@ const machines: Layers = [
   "install",
   "swarm",
   "supported-releases.ts",
-  ["firewall", "hold.ts", "rollout.ts"],
+  ["encryption.ts", "firewall", "hold.ts", "rollout.ts"],
   ["add.ts", "list.ts", "remove.ts", "update.ts"],
   "rollback.ts",
   "index.ts",

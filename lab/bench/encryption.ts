@@ -9,7 +9,7 @@ export function missingForEncryption(): string | undefined {
   return missingForHosts({ engines: false, programs: { iperf3: "iperf3", wg: "wireguard-tools" } });
 }
 
-/** Measures a TCP stream between two nodes, with and without the WireGuard that this machine has. */
+/** Measures a TCP stream between two nodes, with and without WireGuard. */
 export async function measureEncryption({ rounds }: PartOptions): Promise<Report> {
   const size = { managers: 1, workers: 1 };
   await using swarm = await HostSwarm.create({ ...size, engines: [], program: installNode });

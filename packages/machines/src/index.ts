@@ -17,7 +17,7 @@ export {
   type SetupResult,
   wasRemoved,
 } from "./setup-messages.ts";
-export { awaitEncryption } from "./swarm/encryption.ts";
+export { awaitEncryption } from "./encryption.ts";
 export { addressIn } from "./swarm/inventory.ts";
 export { updateMachines } from "./update.ts";
 export { rollBackMachines } from "./rollback.ts";

@@ -18,7 +18,7 @@ import {
   encryptAfterUpdate,
   provideWireGuard,
   setEncryption,
-} from "./swarm/encryption.ts";
+} from "./encryption.ts";
 import {
   addressIn,
   contextOfSession,
@@ -120,8 +120,8 @@ export async function updateMachines(
     const { install } = options;
     // A node looks for WireGuard only at its start.
     const mustRestart = newSetting === true || (setting === true && install === true);
-    if (mustRestart)
-      await provideWireGuard(shells, { install, isAlone: nodes.length === 1 }, session);
+    const isAlone = nodes.length === 1;
+    if (mustRestart) await provideWireGuard(shells, { install, isAlone }, session);
     const installer = new Installer(session, options);
     await runSteps(steps, { client, installer, session, options, mustRestart });
     // Not before the steps, because managers of earlier releases would drop this value.

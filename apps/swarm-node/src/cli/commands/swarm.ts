@@ -294,8 +294,9 @@ function addUpdateCommand(program: CliCommand, io: CliIo): void {
           EncryptNetworks,
           ExpectBackup,
         }));
-        if (EncryptNetworks === true)
-          await (await import("@waggle/machines")).awaitEncryption(client);
+        if (EncryptNetworks !== true) return;
+        const { awaitEncryption } = await import("@waggle/machines");
+        await awaitEncryption(client);
       });
       io.out("Swarm updated.\n");
     });

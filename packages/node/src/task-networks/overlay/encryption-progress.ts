@@ -17,7 +17,7 @@ interface EncryptionProgressOptions extends Pick<NodeContext, "platform" | "cond
   readonly onChange: () => void;
 }
 
-/** Finds out when a stage of the networks' encryption works on this node. The leader waits for it. */
+/** Finds out when a stage of the networks' encryption works on this node. */
 export class EncryptionProgress {
   /** `undefined` while no network is being encrypted, or its stage does not work yet. */
   confirmed: EncryptionStage | undefined;

@@ -1,17 +1,17 @@
 // Encrypts the networks of a swarm that an earlier release has created.
 import type { Client, NodeJson } from "@waggle/client";
 import { waitFor } from "@waggle/client/internal";
-import { MachineError } from "../errors.ts";
+import { MachineError } from "./errors.ts";
 import {
   missingForEncryption,
   noteUserspaceWireGuard,
   offerWireGuard,
-} from "../install/prerequisites.ts";
-import type { RemoteShell } from "../install/remote-shell.ts";
-import { NODE_WAIT_MS } from "../limits.ts";
-import { type Session, withProgress } from "../session.ts";
-import { fetchStateVersion } from "../supported-releases.ts";
-import { nameOf } from "./inventory.ts";
+} from "./install/prerequisites.ts";
+import type { RemoteShell } from "./install/remote-shell.ts";
+import { NODE_WAIT_MS } from "./limits.ts";
+import { type Session, withProgress } from "./session.ts";
+import { fetchStateVersion } from "./supported-releases.ts";
+import { nameOf } from "./swarm/inventory.ts";
 
 /** From this state version on, a swarm can encrypt its networks without interrupting them. */
 const STAGES_STATE_VERSION = 22;
