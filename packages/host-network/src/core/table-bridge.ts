@@ -58,6 +58,8 @@ export function bridgeTable({
       "type filter hook prerouting priority -200; policy accept;",
       `iifname "${devicePrefix}x-*" accept`,
       `iifname "${devicePrefix}y-*" accept`,
+      // Ports with which the host tests itself. No member can choose the name of its port.
+      `iifname "${devicePrefix}t-*" accept`,
       "ether saddr @isolated_macs goto from_member",
       "ether daddr @isolated_macs drop",
     ],

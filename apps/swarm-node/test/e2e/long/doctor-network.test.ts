@@ -110,7 +110,7 @@ describe("doctor network", { tags }, () => {
     const list = "nft list tables; ip route; ip link";
     await expect
       .poll(() => hosts.get("h2").run(["sh", "-c", list]))
-      .not.toMatch(/doctor|198\.18\./);
+      .not.toMatch(/doctor|wglt-|198\.18\./);
     expect(await doctor("h1", "h9")).toMatchObject({ code: 1, stdout: "" });
   });
 

@@ -50,6 +50,8 @@ export async function probeAsMember(
   const [third, fourth] = [randomInt(256), randomInt(1, 127) * 2];
   const [own, neighbour] = [`198.18.${third}.${fourth}`, `198.18.${third}.${fourth + 1}`];
   const targets = outside === undefined ? [neighbour] : [neighbour, outside];
+  // An isolated network admits an unknown member only at a port with this prefix.
+  const device = `wglt-${third}-${fourth}`;
   const route = [`${own}/31`, "dev", bridge];
   const counters = await countPackets(
     targets.map((target) => ({ hook: "postrouting", match: `ip saddr ${own} ip daddr ${target}` })),
@@ -58,7 +60,7 @@ export async function probeAsMember(
     await runProgram("ip", ["route", "add", ...route]);
     const output = await runProgram("unshare", [
       ...["--net", "sh", "-ec", CONNECT, "sh"],
-      ...[String(process.pid), bridge, `doctor-${third}-${fourth}`, own, gateway],
+      ...[String(process.pid), bridge, device, own, gateway],
       ...[process.execPath, "-e", PROBE, gateway, String(DOCTOR_PROBE_TIMEOUT_MS), ...targets],
     ]).finally(() => runProgram("ip", ["route", "del", ...route]));
     return { resolves: output.trim() === "true", forwards: (await counters.read()).every(Boolean) };
