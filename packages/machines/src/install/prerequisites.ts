@@ -24,7 +24,7 @@ export function missingForEncryption({ programs }: Pick<MachineFacts, "programs"
 export function noteUserspaceWireGuard({ facts, ssh }: RemoteShell, { say }: Session): void {
   if (facts.programs.includes("wireguard")) return;
   say(
-    `The kernel of ${ssh.address.destination} has no WireGuard, so wireguard-go encrypts its traffic. That takes more CPU time.`,
+    `The kernel of ${ssh.address.destination} has no WireGuard, so wireguard-go encrypts its traffic. That takes tens of times the CPU time of plain text, so heavy traffic needs a newer kernel.`,
   );
 }
 

@@ -22,5 +22,9 @@ export async function checkWireGuard(dataDirectory: string): Promise<Finding[]> 
   // The device of wireguard-go is a TUN device. Another check reports a missing `ip`.
   const devices = await runProgram("ip", ["-brief", "link", "show", "type", "tun"]).catch(() => "");
   if (!/^wgle-/m.test(devices)) return [];
-  return [ok("by wireguard-go, which takes more CPU time than the kernel's module wireguard")];
+  return [
+    ok(
+      "by wireguard-go, which takes tens of times the CPU time of plain text. For heavy traffic, use a kernel with WireGuard",
+    ),
+  ];
 }
