@@ -30,7 +30,7 @@ const OF_WHOLE_STATE: Readonly<Record<string, (seen: View, request: never) => bo
 /** The reads that repeat stored messages, which may name what was in a deployment's way. */
 const WITH_MESSAGES: ReadonlySet<string> = new Set(["listStacks", "getStack", "listDeployments"]);
 
-/** Runs a read on the state that the caller sees. A read that no table here names gets only that. */
+/** Runs a read on the state that the caller sees. That is the default for a new read. */
 export async function readVisible(
   { method, read, request }: { method: string; read: Read; request: unknown },
   view: View,

@@ -76,8 +76,9 @@ export function requireOwner(caller: Caller | undefined, action: string, spec: A
 export function stackOfName({ view, caller }: AccessScope, name: string): string | undefined {
   for (let at = name.lastIndexOf("_"); at > 0; at = name.lastIndexOf("_", at - 1)) {
     const stack = name.slice(0, at);
-    if (caller.stacks.some((each) => matchesStack(each, stack)) || isKnownStack(view, stack))
+    if (caller.stacks.some((each) => matchesStack(each, stack)) || isKnownStack(view, stack)) {
       return stack;
+    }
   }
   return undefined;
 }

@@ -44,7 +44,7 @@ export const userCases: Cases = (stage) => {
     });
     const { page, open, button, confirm, see } = await signIn(stage(), "dora", "deploy");
     await open("services", "Services");
-    await page.getByRole("link", { name: "cache" }).waitFor();
+    await page.getByRole("link", { name: "cache" }).first().waitFor();
     expect(await page.locator(`a[href*="${web}"]`).count()).toBe(0);
     await open("stacks/shop", "shop");
     expect(await offers(page)).toEqual(expect.arrayContaining(["Roll back", "Logs"]));

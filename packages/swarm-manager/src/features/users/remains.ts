@@ -73,7 +73,7 @@ function* volumeRemains(view: View, caller: Caller): Generator<Remain> {
   }
 }
 
-/** A volume without a pin, an owner or a standby copy was made by hand, and no stack has used it. */
+/** A volume without a pin, an owner or a standby copy was made by hand, and never used. */
 function hasEarlierData(view: View, name: string): boolean {
   const pin = volumeNamed(view, name);
   if (allStoresOf(view, name).length > 0 || volumeOfAside(name) !== undefined) return true;

@@ -139,8 +139,9 @@ export const volumeRestores: WriteMethods<VolumeRestores> = {
       const foreign = [name, ...(request.members ?? []).map((each) => each.name)].find(
         (each) => sight?.seesVolume(each) === false,
       );
-      if (sight && foreign !== undefined)
+      if (sight && foreign !== undefined) {
         throw permissionDenied(sight.caller, `restore volume ${foreign}`);
+      }
       const history = await fetchHistory(context, store.view(), name);
       const ofMembers = await fetchMemberRestorations(context, store.view(), request);
       await store.update((tx) => {

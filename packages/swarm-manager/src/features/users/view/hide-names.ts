@@ -64,7 +64,8 @@ function namesForeignObject(sight: Sight, word: string): boolean {
     ...view.listBy("service", "host", word),
   ];
   const named = found.filter((object) => object !== undefined);
-  if (named.length === 0)
+  if (named.length === 0) {
     return view.countBy("node", "volume", word) > 0 && !sight.seesVolume(word);
+  }
   return !named.some((object) => sight.sees(object)) && view.byName("node", word) === undefined;
 }

@@ -53,7 +53,7 @@ export class Sight {
     return seesStack(this.caller, labels[STACK_LABEL]);
   }
 
-  /** The tasks of a removed stack stay for a while. The next owner of its name does not see them. */
+  /** The tasks of a removed stack stay for a while. Its next owner does not see them. */
   seesTask({ service, serviceId, createdAtMs }: Task): boolean {
     if (!this.seesMember(service)) return false;
     if (this.view.get("service", serviceId) !== undefined) return true;

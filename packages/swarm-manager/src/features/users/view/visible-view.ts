@@ -199,9 +199,12 @@ function countOf(objects: Iterable<unknown>): number {
   return Iterator.from(objects).reduce<number>((count) => count + 1, 0);
 }
 
-/** Merges lists that are sorted by id. It reads only as far as its reader, so a page stays cheap. */
+/** Merges lists that are sorted by id. It is lazy, so a page stays cheap. */
 function* merge<T extends SwarmObject>(lists: readonly Iterable<T>[]): Generator<T> {
-  if (lists.length <= 1) return yield* lists[0] ?? [];
+  if (lists.length <= 1) {
+    yield* lists[0] ?? [];
+    return;
+  }
   const half = lists.length >> 1;
   const others = merge(lists.slice(half));
   let other = others.next();
