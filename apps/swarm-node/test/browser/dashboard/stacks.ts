@@ -1,4 +1,4 @@
-import { writeFile } from "node:fs/promises";
+import { chmod, writeFile } from "node:fs/promises";
 import { get } from "node:https";
 import { join } from "node:path";
 import type { StackSpecJson } from "@waggle/client";
@@ -65,6 +65,8 @@ export const stackCases: Cases = (stage) => {
     await column("shop").getByRole("link", { name: "shop", exact: true }).click();
     const deployment = page.getByRole("region", { name: "Deployment" });
     await deployment.getByText("waits until shop_migrate has completed").waitFor();
+    // On a node of root, the job runs as a user of its own.
+    await chmod(swarm.directory, 0o711);
     await writeFile(gate(), "");
     await page
       .locator(".page-head .badge")
