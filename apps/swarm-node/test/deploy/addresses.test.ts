@@ -51,6 +51,7 @@ async function deploy({
       inspect: answer({ Revision, Services: [] }),
     },
     services: { list: answer([{ ID: "s", Spec, Endpoint: { Ports } }]) },
+    variables: { values: () => Promise.resolve({}) },
     tasks: {
       list: answer(hasTask ? [{ ServiceID: "s" }] : []),
       logs: () => [{ text: "GET / 500" }],

@@ -12,6 +12,9 @@ import {
 } from "@waggle/swarm-state/internal";
 import { findVariables } from "./variables.ts";
 
+/** Most statuses have only a word such as `started`, which quotes nothing. */
+const WORD_CHARS_MAX = 10;
+
 /** The mask for the task's stored variables, secrets, registry login and route passwords. */
 export function maskOf(view: View, { serviceId, service, spec: { container } }: Task): Mask {
   const stack = service.labels[STACK_LABEL] ?? "";
@@ -32,8 +35,9 @@ export function createStatusMasker(view: View): (task: Task, status: TaskStatus)
   const masks = new Map<string, Mask>();
   return (task, status) => {
     const { message, error, localRestarts } = status;
-    // Most statuses have only a word such as `started`.
-    if (error === "" && localRestarts === undefined && /^\w*$/.test(message)) return status;
+    if (error === "" && localRestarts === undefined && message.length <= WORD_CHARS_MAX) {
+      return status;
+    }
     const key = `${task.serviceId} ${task.specVersion}`;
     const mask = masks.getOrInsertComputed(key, () => maskOf(view, task));
     return {

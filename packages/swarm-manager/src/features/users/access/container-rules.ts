@@ -58,8 +58,9 @@ const imageName: Rule<string> = (image, scope) => {
   if (executorFor(image) === "process") return "a process without a container";
   if (IMAGE_ID.test(image)) return "the id of an image instead of its name";
   // Nodes have such tags for the uploaded and private images of all stacks.
-  if (image.startsWith(`${STORED_IMAGE_HOST}/`) && /^[^@]*:/.test(image))
+  if (image.startsWith(`${STORED_IMAGE_HOST}/`) && /^[^@]*:/.test(image)) {
     return `a tag of ${STORED_IMAGE_HOST}`;
+  }
   const stack = stackOfName(scope, BUILT_IMAGE.exec(image)?.[1] ?? "");
   if (stack === undefined || ownsStack(scope.caller, stack)) return undefined;
   return `the image ${image}, which is a name of stack ${stack}`;
