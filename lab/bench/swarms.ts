@@ -34,6 +34,8 @@ export async function startContainerSwarm(
   await swarm.start();
   const [manager, worker] = swarm.hosts.all as [Host, Host];
   const api = swarm.machines[0]!.node.client;
+  // As in Docker Swarm, which ignores this field. The part `encryption` measures its cost.
+  await api.swarm.update((spec) => ({ ...spec, EncryptNetworks: false }));
   const docker = (...args: string[]) => swarm.docker(args, { timeoutMs: TIMEOUT_MS });
   return { name: orchestrator.name, manager, worker, image, api, docker };
 }
