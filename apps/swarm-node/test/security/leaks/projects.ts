@@ -57,5 +57,5 @@ export const blog = (image: string) => ({
   "compose.yaml": `
     name: blog
     services:
-      web: { image: "${image}", command: [sh, -c, "cat /source; exec sleep 9999"], ${ON_WORKER} }`,
+      web: { image: "${image}", command: [sh, -c, "cat /source; echo; exec sleep 9999"], ${ON_WORKER} }`,
 });
