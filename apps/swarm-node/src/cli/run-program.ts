@@ -60,7 +60,10 @@ function terminalSize(): TerminalSize {
 export async function confirm(question: string, signal: AbortSignal): Promise<boolean> {
   const { createInterface } = await import("node:readline");
   process.stderr.write(`${question} [y/N] `);
-  for await (const line of createInterface({ input: process.stdin, terminal: false, signal })) {
+  // The input keeps the program alive only while a question is open.
+  process.stdin.ref();
+  using lines = createInterface({ input: process.stdin, terminal: false, signal });
+  for await (const line of lines) {
     process.stdin.unref();
     return /^y(?:es)?$/i.test(line.trim());
   }
