@@ -59,3 +59,16 @@ test("a stored swarm keeps a deployment that has failed for its server errors", 
     .poll(async () => (await stacks.inspect("shop")).Revision.Failure?.Message)
     .toContain("GET localhost:8080/ with a server error: status 500");
 });
+
+test("a stored swarm keeps its protections", async () => {
+  const swarm = await openStoredSwarm("state-22", ["m1"], () => ["--no-overlay"]);
+  onTestFinished(() => swarm.close());
+  const { client } = swarm.nodes[0]!;
+  await swarm.runningAgain("shop_web", 1);
+  expect(await client.users.list()).toMatchObject([{ Role: "read", Stacks: ["shop"] }]);
+  // An earlier service or network would add `shared-user`, `not-isolated` or `plain-networks`.
+  const { Risks } = await client.status();
+  expect(Risks.map(({ Code }) => Code).sort()).toEqual(["no-alerts", "no-backup", "quorum"]);
+  // This would be refused if the variable were the leftover of a removed stack.
+  await client.users.create({ Name: "writer", Role: "deploy", Stacks: ["blog"] });
+});
