@@ -61,8 +61,8 @@ describe("a host that forwards packets for its members", { tags: ["hosts"] }, ()
       return lab.hosts[0]!.run(["conntrack", "-L", "-p", "tcp", "--orig-dst", "127.0.0.1"]);
     };
     expect(await reach()).toBe("");
-    // It would see it without the package's rule.
-    await lab.hosts[0]!.run(["nft", "flush", "chain", "ip", "waggle", "input"]);
+    // It would see it without the package's rules.
+    await lab.hosts[0]!.run(["nft", "flush chain ip waggle input; flush chain ip waggle strays"]);
     expect(await reach()).toContain("src=10.20.1.11 dst=127.0.0.1");
     await lab.agents[1]!.call("compare");
   });
