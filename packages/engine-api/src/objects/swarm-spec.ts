@@ -94,7 +94,7 @@ const swarmFields = record("SwarmSpec", {
     certificates: alwaysWritten("CAConfig", caConfig),
     taskDefaults: alwaysWritten("TaskDefaults", taskDefaults),
     // This field and the next three are not part of Docker's API.
-    encryptNetworks: field("EncryptNetworks", nullable(flag)),
+    encryptNetworks: alwaysWritten("EncryptNetworks", nullable(flag)),
     pinVolumes: field("PinVolumes", nullable(flag)),
     expectBackupMs: field("ExpectBackup", nullable(duration)),
     proxies: field("TrustedProxies", nullable(trustedProxies)),

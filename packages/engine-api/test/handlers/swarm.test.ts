@@ -226,6 +226,14 @@ test("the setting for volumes stays if a client leaves it out", async () => {
   expect(cluster().spec.pinVolumes).toBeUndefined();
 });
 
+test("a swarm that has refused encryption differs from one that has not decided", async () => {
+  const currentSpec = async () =>
+    ((await engine.call("GET", "/v1.50/swarm")).json as { Spec: object }).Spec;
+  expect(await currentSpec()).not.toHaveProperty("EncryptNetworks");
+  expect(await update({ EncryptNetworks: false })).toEqual([200, ""]);
+  expect(await currentSpec()).toHaveProperty("EncryptNetworks", false);
+});
+
 test("trusted proxies are checked, and stay if a client leaves them out", async () => {
   const subnets = ["10.1.0.0/24", "2001:db8::1"];
   const TrustedProxies = { Subnets: subnets, ProxyProtocol: "required" };
