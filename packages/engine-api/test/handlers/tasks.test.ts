@@ -115,11 +115,12 @@ test.each([
 });
 
 test("the filter _up-to-date selects tasks with the service's current spec", async () => {
-  const changed = { ...serviceSpec().task, forceUpdate: 1 };
+  const { task: current } = engine.swarm.store.view().get("service", web)!.spec;
+  const changed = { ...current, forceUpdate: 1 };
   await addTasks(
     engine.swarm.store,
     taskDraft("made", web, { specVersion: 1 }),
-    taskDraft("same", web, { specVersion: 7 }),
+    taskDraft("same", web, { specVersion: 7, spec: current }),
     taskDraft("old", web, { specVersion: 7, spec: changed }),
     taskDraft("gone", idOf("gone")),
   );
