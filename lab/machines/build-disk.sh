@@ -5,7 +5,7 @@ set -euo pipefail
 packages=(
   systemd-sysv udev dbus kmod procps iproute2 e2fsprogs linux-image-cloud-amd64 openssh-server ca-certificates
   docker.io docker-cli apparmor nftables conntrack wireguard-tools ufw firewalld selinux-policy-default policycoreutils
-  wireguard-go iperf3
+  libatomic1 wireguard-go iperf3
 )
 if [ ! -d debian ]; then
   mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' | grep --max-count=1 '/debian/$' || true)
