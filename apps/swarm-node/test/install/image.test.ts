@@ -19,13 +19,25 @@ const IPTABLES = [
   ),
 ];
 
+/** `node:26-slim` has these. The programs of BusyBox with their names lack options. */
+const UTIL_LINUX = ["mount", "nsenter", "setpriv", "unshare"];
+
 /**
  * Builds `node:test`, which replaces `node:26-slim`, because test hosts cannot reach a registry.
  */
 async function makeBaseImage(host: Host, context: string): Promise<void> {
   await loadTestImage(host, {
     reference: "node:files",
-    programs: [process.execPath, "ip", "bridge", "nft", "conntrack", "sh", ...IPTABLES],
+    programs: [
+      process.execPath,
+      "ip",
+      "bridge",
+      "nft",
+      "conntrack",
+      "sh",
+      ...IPTABLES,
+      ...UTIL_LINUX,
+    ],
     folders: ["/run", "/usr/bin"],
     config: { Env: ["PATH=/usr/local/bin:/usr/bin:/bin", "XTABLES_LIBDIR=/bin"] },
   });

@@ -1,6 +1,6 @@
-import { constants, mkdir, readdir } from "node:fs/promises";
+import { constants, mkdir, readdir, realpath } from "node:fs/promises";
 import { hostname, machine } from "node:os";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { expandPlaceholders, taskHostname, TEMPLATES_FEATURE } from "@waggle/swarm-state";
 import type { Task } from "@waggle/swarm-state";
 import {
@@ -52,9 +52,12 @@ import { type ProcessUser, resolveUser } from "./user.ts";
  */
 async function findFeatures(path: string): Promise<readonly ProcessFeature[]> {
   if (process.platform !== "linux") return ["process-files"];
+  const find = (program: string): Promise<string> =>
+    resolveCommand(program, "/", path).then((file) => realpath(file));
+  // BusyBox has programs with the names of util-linux, but without the options that tasks need.
   const has = (...programs: readonly string[]): Promise<boolean> =>
-    Promise.all(programs.map((program) => resolveCommand(program, "/", path))).then(
-      () => true,
+    Promise.all(programs.map(find)).then(
+      (files) => files.every((file) => basename(file) !== "busybox"),
       () => false,
     );
   const features: ProcessFeature[] = ["process-files", "process-oom-score"];
