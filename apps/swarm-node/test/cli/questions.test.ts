@@ -14,6 +14,6 @@ test("a program waits for each answer, and then ends although its input is open"
   const child = spawn(process.execPath, [...options, "-e", PROGRAM]);
   const answers = ["y\n", "no\n", "YES\n"];
   child.stderr.on("data", () => child.stdin.write(answers.shift() ?? ""));
-  const [output, [code]] = await Promise.all([text(child.stdout), once(child, "exit")]);
-  expect([output, code]).toEqual(["true\nfalse\ntrue\n", 0]);
+  const [output] = await Promise.all([text(child.stdout), once(child, "exit")]);
+  expect([output, child.exitCode]).toEqual(["true\nfalse\ntrue\n", 0]);
 });

@@ -58,7 +58,7 @@ describe("a marker in each kind of secret", { tags }, () => {
     // The registries and the webhook of this test have no TLS.
     const filter = `not port 5000 and not port ${WEBHOOK_PORT}`;
     const captures = await Promise.all(laptop.servers.map((each) => startCapture(each, filter)));
-    cleanUp.defer(async () => void (await Promise.all(captures.map((each) => each.stop()))));
+    for (const each of captures) cleanUp.defer(() => each.stop());
     const commandLines = watchProcessList(ending.signal);
     return { laptop, manager, worker, s3, images, captures, commandLines };
   }
