@@ -143,7 +143,8 @@ export function readStart(
     // A project may have read a pipe. Opening it must not block, and a read at a position fails.
     descriptor = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     return buffer.subarray(0, readSync(descriptor, buffer, { position: 0 }));
-  } catch {
+  } catch (error) {
+    ignoreUnshippable(error);
     return Buffer.alloc(0);
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);
@@ -181,8 +182,10 @@ async function* listBreadthFirst(
   const folders: { readonly prefix: string; readonly parent?: IgnoreMatch }[] = [{ prefix: "" }];
   for (const { prefix, parent } of folders) {
     const files: string[] = [];
-    const entries = await readdir(join(root, prefix), { withFileTypes: true }).catch(() => []);
-    for (const entry of entries) {
+    const entries = await readdir(join(root, prefix), { withFileTypes: true }).catch(
+      ignoreUnshippable,
+    );
+    for (const entry of entries ?? []) {
       const name = prefix + entry.name;
       const match = matchRules(rules, name, parent);
       if (entry.isFile() && !match.isIgnored) files.push(name);
@@ -193,4 +196,12 @@ async function* listBreadthFirst(
     }
     yield files;
   }
+}
+
+/** The path is gone, forbidden, or not of the expected kind. A build cannot read it either. */
+const UNSHIPPABLE = new Set("ENOENT ENOTDIR EISDIR ELOOP ESPIPE ENXIO EACCES EPERM".split(" "));
+
+/** After any other error, such as `EMFILE`, the build might still ship what was not searched. */
+function ignoreUnshippable(error: unknown): undefined {
+  if (!UNSHIPPABLE.has(codeOf(error))) throw error;
 }
