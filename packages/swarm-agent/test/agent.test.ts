@@ -21,6 +21,7 @@ test("an agent opens a session, gets assignments and reports statuses", async ()
       description,
       offersHeartbeats: true,
       readsMemberStates: true,
+      readsShortMembers: true,
     },
   ]);
   first.accept([testTask()], [peer("m1"), peer("m2")]);

@@ -194,6 +194,7 @@ export {
   RESTART_RECORDED,
 } from "./swarm/session/messages.ts";
 export { dependencyKey, stateOfMember } from "./swarm/session/dependencies.ts";
+export { expandMember, shortenMember } from "./swarm/session/short-members.ts";
 export {
   hashItem,
   inBuckets,

@@ -5,7 +5,7 @@ import type {
   Dependency,
   Task,
 } from "@waggle/swarm-state";
-import { inBuckets, stateOfMember } from "@waggle/swarm-state/internal";
+import { expandMember, inBuckets, stateOfMember } from "@waggle/swarm-state/internal";
 import { AgentError } from "../errors.ts";
 import { ASSIGNED_DEPENDENCIES_MAX, ASSIGNED_TASKS_MAX } from "../limits.ts";
 import { isFile } from "./file-contents.ts";
@@ -57,7 +57,7 @@ export class AssignmentReader {
     }
     const { removedDependencies = [], dependencies = [], memberStates = [] } = message;
     for (const key of removedDependencies) this.#held.remove(key);
-    for (const item of dependencies) this.#held.put(item);
+    for (const item of dependencies) this.#put(item);
     for (const state of memberStates) {
       const member =
         this.#held.member(state.id) ?? fail(`a state of the unknown member ${state.id}`);
@@ -84,7 +84,7 @@ export class AssignmentReader {
         `a complete set of more than ${ASSIGNED_TASKS_MAX} tasks or ${ASSIGNED_DEPENDENCIES_MAX} dependencies`,
       );
     }
-    for (const item of dependencies) set.dependencies.add(this.#held.put(item));
+    for (const item of dependencies) set.dependencies.add(this.#put(item));
     if (more === true) return undefined;
     if (staleBuckets !== undefined && !this.#isDigestValid) {
       fail("the node's networks changed while the session was opened");
@@ -94,6 +94,10 @@ export class AssignmentReader {
     this.#partial = undefined;
     this.#hasCompleteSet = true;
     return { type: "assignments", mode: "complete", tasks: set.tasks };
+  }
+
+  #put(item: Dependency): Dependency {
+    return this.#held.put(expandMember(item, (id) => this.#held.member(id)));
   }
 }
 

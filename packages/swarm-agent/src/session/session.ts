@@ -103,6 +103,7 @@ export class Session {
       networkDigest,
       offersHeartbeats: true,
       readsMemberStates: true,
+      readsShortMembers: true,
     });
     try {
       for await (const frame of this.#connection.frames) {

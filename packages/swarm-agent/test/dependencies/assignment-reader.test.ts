@@ -42,6 +42,13 @@ test("a complete set reaches the node as changes", () => {
   ]);
 });
 
+test("a member without a host gets the address and the key of its node", () => {
+  const place = { host: "192.0.2.7", hostKey: "key" };
+  const { first, passedOn } = start(member("node", place));
+  first.read({ ...INCREMENTAL, dependencies: [member("task", { host: "" })] });
+  expect(passedOn[0]!.dependencies).toEqual([member("task", place)]);
+});
+
 test("an interrupted set has no effect, and the next session need not repeat it", () => {
   const { connect, passedOn } = start(member("old"));
   expect(connect().read(complete([member("new")], { more: true }))).toBeUndefined();

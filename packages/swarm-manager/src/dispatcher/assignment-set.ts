@@ -23,7 +23,7 @@ import { moreUrgent, type Urgency } from "./urgency.ts";
  * earlier agent.
  */
 export type AgentFacts = Partial<
-  Pick<SessionHello, "description" | "networkDigest" | "readsMemberStates">
+  Pick<SessionHello, "description" | "networkDigest" | "readsMemberStates" | "readsShortMembers">
 >;
 
 /** Options of {@link AssignmentSet}. */
@@ -142,7 +142,9 @@ export class AssignmentSet {
     this.#needsCompleteSet = false;
     this.#relayNetworks.restart(this.#view().tasksOfNode(this.#options.nodeId));
     const networkIds = this.#networkIds();
-    const { messages, staleBuckets } = this.#networks.restart(networkIds).missingFrom(this.#digest);
+    const { messages, staleBuckets } = this.#networks
+      .restart(networkIds)
+      .missingFrom(this.#digest, this.#options.agent);
     this.#digest = undefined;
     const ofNode = this.#view().tasksOfNode(this.#options.nodeId);
     const tasks = this.#tasks.restart(ofNode, networkIds);
@@ -171,8 +173,7 @@ export class AssignmentSet {
    * the tasks.
    */
   #changes(): Assignments | undefined {
-    const allowsStates = this.#options.agent.readsMemberStates === true;
-    const { items, states, removed } = this.#networks.takeChanges({ allowsStates });
+    const { items, states, removed } = this.#networks.takeChanges(this.#options.agent);
     const dependencies: Dependency[] = [...items, ...this.#files.takeNew(this.#view())];
     const hasAllDependencies = !this.#networks.hasChanges && !this.#files.hasNew;
     const { tasks, removedTaskIds } = hasAllDependencies

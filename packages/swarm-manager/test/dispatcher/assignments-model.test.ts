@@ -99,14 +99,16 @@ const write: fc.Arbitrary<Write> = fc.oneof(
         put(tx, networkNode(on, NODES.indexOf(on) + 1, ...names)),
   ),
   fc
-    .record({ on: nodeName, down: fc.boolean(), host: fc.nat(3) })
-    .map(({ on, down, host }): Write => (tx) => {
+    .record({ on: nodeName, down: fc.boolean(), host: fc.nat(3), key: fc.nat(2) })
+    .map(({ on, down, host, key }): Write => (tx) => {
       const node = tx.get("node", idOf(on));
       if (node?.description === undefined) return;
       const address = `10.1.1.${host}:4000`;
+      const wireGuardKey = Buffer.alloc(32, key).toString("base64");
+      const engine = { ...node.description.engine, wireGuardKey };
       tx.update({
         ...node,
-        description: { ...node.description, address },
+        description: { ...node.description, address, engine },
         status: { ...node.status, state: down ? "down" : "ready" },
       });
     }),
@@ -244,7 +246,9 @@ test("an agent's assignments match the state after any changes, restores and los
       const source = new AssignmentSource(() => follower.view());
       follow(follower, source);
       await leader.update((tx) => {
-        for (const name of ["ingress", "front", "back"] as const) tx.create(network(name));
+        for (const name of ["ingress", "back"] as const) tx.create(network(name));
+        const front = network("front");
+        tx.create({ ...front, spec: { ...front.spec, encrypted: true } });
         for (const [at, name] of NODES.entries()) tx.create(networkNode(name, at + 1, "front"));
       });
       const created = new Set<string>();

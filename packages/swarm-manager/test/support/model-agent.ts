@@ -1,6 +1,7 @@
 import type { Assignments, Dependency, StaleBuckets, SwarmStore, Task } from "@waggle/swarm-state";
 import {
   dependencyKey,
+  expandMember,
   hashItem,
   inBuckets,
   NetworkDigest,
@@ -16,6 +17,7 @@ export class ModelAgent {
   readonly tasks = new Map<string, Task>();
   readonly dependencies = new Map<string, Dependency>();
   #set: AssignmentSet;
+  readonly #resumes: boolean;
   readonly #open: () => AssignmentSet;
   /** Whether a complete set has begun, and not ended. */
   #isPartial = false;
@@ -28,9 +30,11 @@ export class ModelAgent {
   /** How often the manager had something to tell. */
   notified = 0;
 
-  /** `resumes`: it sends a digest and reads states, unlike the agents of earlier releases. */
+  /** `resumes`: it sends a digest and reads short forms, unlike the agents of earlier releases. */
   constructor(source: AssignmentSource, nodeId: string, { resumes = false } = {}) {
-    const hello = () => (resumes ? { networkDigest: this.#digest(), readsMemberStates: true } : {});
+    this.#resumes = resumes;
+    const reads = { readsMemberStates: true, readsShortMembers: true };
+    const hello = () => (resumes ? { networkDigest: this.#digest(), ...reads } : {});
     this.#open = () => source.open(nodeId, () => (this.notified += 1), hello());
     this.#set = this.#open();
   }
@@ -73,7 +77,7 @@ export class ModelAgent {
       for (const item of message.dependencies ?? []) this.#outdated.delete(dependencyKey(item));
       if (!this.#isPartial) this.#removeOutdated(message.staleBuckets);
     }
-    for (const item of message.dependencies ?? []) this.dependencies.set(dependencyKey(item), item);
+    for (const item of message.dependencies ?? []) this.#put(item);
     for (const task of message.tasks) this.#receive(task);
     if (message.mode === "complete") return;
     for (const id of message.removedTaskIds) this.tasks.delete(id);
@@ -83,6 +87,12 @@ export class ModelAgent {
       if (member?.kind !== "member") throw new Error("a state of an unknown member");
       this.dependencies.set(dependencyKey(member), { ...member, ...stateOfMember(state) });
     }
+  }
+
+  #put(item: Dependency): void {
+    const find = (id: string) =>
+      this.#resumes ? this.dependencies.get(`member/${id}`) : undefined;
+    this.dependencies.set(dependencyKey(item), expandMember(item, find));
   }
 
   #removeOutdated(staleBuckets: StaleBuckets | undefined): void {

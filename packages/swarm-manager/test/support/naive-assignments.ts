@@ -23,9 +23,17 @@ export function naiveDependencies(view: View, nodeId: string): Dependency[] {
     ...servicesOf(view, own),
   ]
     .map((item) =>
-      item.kind === "member" ? { ...item, addresses: item.addresses.filter(isShared) } : item,
+      item.kind === "member"
+        ? { ...item, hostKey: keyOf(view, item), addresses: item.addresses.filter(isShared) }
+        : item,
     )
     .filter((item) => item.kind !== "member" || item.addresses.length > 0);
+}
+
+function keyOf(view: View, { nodeId, addresses }: NetworkMember): string | undefined {
+  return addresses.some(({ networkId }) => view.get("network", networkId)?.spec.encrypted === true)
+    ? view.get("node", nodeId)?.description?.engine.wireGuardKey
+    : undefined;
 }
 
 function filesOf(view: View, nodeId: string): Dependency[] {

@@ -1,10 +1,11 @@
-import type { AssignmentsComplete, StaleBuckets } from "@waggle/swarm-state";
+import type { AssignmentsComplete, SessionHello, StaleBuckets } from "@waggle/swarm-state";
 import {
   hashItem,
   inBuckets,
   type ItemHash,
   NetworkDigest,
   type NetworkItem,
+  shortenMember,
 } from "@waggle/swarm-state/internal";
 import { chunksOf } from "../../internal/chunks.ts";
 import { DEPENDENCIES_PER_MESSAGE_MAX } from "../limits.ts";
@@ -21,7 +22,9 @@ export interface NetworkMessages {
 /** All items of some networks at one moment, shared by the nodes that are in exactly these. */
 export class NetworkContents {
   readonly #items: readonly NetworkItem[];
-  #messages: readonly AssignmentsComplete[] | undefined;
+  #shortItems: readonly NetworkItem[] | undefined;
+  /** The messages with all of `#items` or `#shortItems`. */
+  readonly #messages = new Map<readonly NetworkItem[], readonly AssignmentsComplete[]>();
   #digest: NetworkDigest | undefined;
 
   constructor(items: readonly NetworkItem[]) {
@@ -32,14 +35,17 @@ export class NetworkContents {
    * What an agent with this digest lacks. Agents that need everything get the same message objects,
    * which are encoded once.
    */
-  missingFrom(digest: string | undefined): NetworkMessages {
+  missingFrom(
+    digest: string | undefined,
+    { readsShortMembers = false }: Pick<SessionHello, "readsShortMembers">,
+  ): NetworkMessages {
+    const items = readsShortMembers ? (this.#shortItems ??= shorten(this.#items)) : this.#items;
     const staleBuckets = digest === undefined ? undefined : this.#ownDigest().compare(digest);
     if (staleBuckets === undefined || staleBuckets.indexes.length === staleBuckets.count) {
-      this.#messages ??= messagesOf(this.#items);
-      return { messages: this.#messages };
+      return { messages: this.#messages.getOrInsertComputed(items, messagesOf) };
     }
     const isStale = inBuckets(staleBuckets);
-    return { messages: messagesOf(this.#items.filter(({ id }) => isStale(id))), staleBuckets };
+    return { messages: messagesOf(items.filter(({ id }) => isStale(id))), staleBuckets };
   }
 
   #ownDigest(): NetworkDigest {
@@ -50,6 +56,17 @@ export class NetworkContents {
     }
     return this.#digest;
   }
+}
+
+/** The nodes come first, because the agent expands the other members from them. */
+function shorten(items: readonly NetworkItem[]): NetworkItem[] {
+  const nodes = new Map<string, NetworkItem>();
+  const others: NetworkItem[] = [];
+  for (const item of items) {
+    if (item.kind === "member" && item.id === item.nodeId) nodes.set(item.id, item);
+    else others.push(item);
+  }
+  return [...nodes.values(), ...others.map((item) => shortenMember(item, (id) => nodes.get(id)))];
 }
 
 function messagesOf(items: readonly NetworkItem[]): AssignmentsComplete[] {

@@ -1,5 +1,5 @@
-import type { MemberState } from "@waggle/swarm-state";
-import { type NetworkItem, stateOfMember } from "@waggle/swarm-state/internal";
+import type { MemberState, SessionHello } from "@waggle/swarm-state";
+import { type NetworkItem, shortenMember, stateOfMember } from "@waggle/swarm-state/internal";
 import { DEPENDENCIES_PER_MESSAGE_MAX } from "../limits.ts";
 import type { NetworkContents } from "./network-contents.ts";
 import type { NetworkDirectory } from "./network-directory.ts";
@@ -113,7 +113,10 @@ export class NodeNetworks {
    * The changes for one message. Removals come first, because a new item may have the address of a
    * removed one. Networks that the node has left are returned by {@link takeLeft}.
    */
-  takeChanges({ allowsStates }: { readonly allowsStates: boolean }): NetworkChanges {
+  takeChanges({
+    readsMemberStates = false,
+    readsShortMembers = false,
+  }: Pick<SessionHello, "readsMemberStates" | "readsShortMembers">): NetworkChanges {
     const removed: string[] = [];
     const present = new Map<string, NetworkItem>();
     for (const key of this.#changed.keys()) {
@@ -134,8 +137,8 @@ export class NodeNetworks {
       DEPENDENCIES_PER_MESSAGE_MAX - removed.length,
     )) {
       const isOnlyState = item.kind === "member" && this.#changed.get(key) === "state";
-      if (isOnlyState && allowsStates) states.push(stateOfMember(item));
-      else items.push(item);
+      if (isOnlyState && readsMemberStates) states.push(stateOfMember(item));
+      else items.push(readsShortMembers ? shortenMember(item, (id) => this.#sent(id)) : item);
       this.#changed.delete(key);
       this.#left.delete(key);
     }
@@ -155,6 +158,13 @@ export class NodeNetworks {
   close(): void {
     for (const feed of this.#positions.keys()) this.#directory.unfollow(feed, this.#follower);
     this.#positions.clear();
+  }
+
+  /** The member with this id, if the agent has it as it is now. */
+  #sent(id: string): NetworkItem | undefined {
+    const key = `member/${id}`;
+    if (this.#changed.get(key) === "item") return undefined;
+    return this.#directory.find(key)?.within(this.#networkIds);
   }
 
   #follow(networkId: string): NetworkFeed {

@@ -69,6 +69,7 @@ export const agentMessageSchema: Schema<AgentMessage> = variants<AgentMessage, "
       offersHeartbeats: optional(flag),
       networkDigest: optional(longText),
       readsMemberStates: optional(flag),
+      readsShortMembers: optional(flag),
     }),
   },
   status: {

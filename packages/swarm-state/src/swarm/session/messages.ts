@@ -17,6 +17,8 @@ export interface SessionHello {
   readonly networkDigest?: string | undefined;
   /** Whether the agent applies `memberStates`. */
   readonly readsMemberStates?: boolean | undefined;
+  /** Whether the agent takes an empty `host` of a member, and its `hostKey`, from its node. */
+  readonly readsShortMembers?: boolean | undefined;
 }
 
 /** New task statuses, agent → manager. Repeated until acknowledged. */
