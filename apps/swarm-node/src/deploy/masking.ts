@@ -1,6 +1,7 @@
 // Masks secret values in the text that `deploy` quotes on this machine. The managers mask the rest.
-import { readFile } from "node:fs/promises";
+import { readFile, stat } from "node:fs/promises";
 import type { Client } from "@waggle/client";
+import { codeOf } from "@waggle/client/internal";
 import type { DeployEvent } from "@waggle/deploy";
 import { createMask, type Mask, type NamedValue } from "@waggle/swarm-state/internal";
 import type { StoredProject } from "./variables.ts";
@@ -39,8 +40,7 @@ async function maskOfProject({ model, env, storedEnv }: StoredProject): Promise<
   const services = Object.values({ ...model.services, ...model.jobs });
   const secrets = await Promise.all(
     Object.entries(model.secrets ?? {}).map(async ([name, { file, environment = "" }]) => {
-      // The deployment reports a file that cannot be read.
-      const value = file ? await readFile(file, "utf8").catch(() => "") : (env[environment] ?? "");
+      const value = file ? await readSecret(file) : (env[environment] ?? "");
       return { name, value, kind: "secret" } as const;
     }),
   );
@@ -51,6 +51,19 @@ async function maskOfProject({ model, env, storedEnv }: StoredProject): Promise<
     ...services.flatMap(({ build }) => named(build?.args ?? {}, "variable")),
   ];
   return createMask(values, [model.name, ...services.flatMap(({ image }) => image ?? [])]);
+}
+
+/** Empty for a pipe, whose content only the first reader gets. */
+async function readSecret(file: string): Promise<string> {
+  // The deployment reports a file that is missing, or in a forbidden folder.
+  const stats = await stat(file).catch(() => undefined);
+  return stats?.isFile() === true ? readFile(file, "utf8").catch(ignoreForbidden) : "";
+}
+
+/** Neither the deployment nor a build can read such a file. */
+function ignoreForbidden(error: unknown): string {
+  if (codeOf(error) !== "EACCES") throw error;
+  return "";
 }
 
 function named(values: Values, kind: NamedValue["kind"]): NamedValue[] {
