@@ -12,6 +12,7 @@ import { SECRET_FILES_RECORDED_MAX } from "../src/limits.ts";
 import { SecretGuard } from "../src/secret-files/guard.ts";
 import { recognize } from "../src/secret-files/recognize.ts";
 import { readRecordedFiles, recordSecretFile } from "../src/secret-files/record.ts";
+import { readStart } from "../src/secret-files/search.ts";
 import { createManager, folderWith } from "./shipping.ts";
 
 const KEY = `SWMKEY-1-${"k".repeat(43)}\n`;
@@ -275,6 +276,12 @@ secrets: { b: { file: key } }`;
   expect(await (await setup(compose, { key: KEY })).ship()).toEqual([
     expect.stringMatching(/^shop_a: this config holds a backup key/),
   ]);
+});
+
+test("a search stops if a file fails to read, because a build might still ship it", () => {
+  // Nothing is mapped at the start of a process's memory.
+  if (process.platform === "linux") expect(() => readStart("/proc/self/mem")).toThrow("EIO");
+  expect(readStart(join(import.meta.dirname, "missing"))).toHaveLength(0);
 });
 
 describe("the record", () => {

@@ -14,7 +14,7 @@ import { ImageLayers } from "../images/image-layers.ts";
 import { exportLayers } from "../images/ship-image.ts";
 import { SECRET_PART_BYTES_MIN, SECRET_VALUE_CHARS_MIN } from "../limits.ts";
 import { hasTemplateName } from "./recognize.ts";
-import { readStart } from "./search.ts";
+import { ignoreUnshippable, readStart } from "./search.ts";
 
 /** The start of a secret file, without the white space around it. */
 interface Sample {
@@ -67,7 +67,7 @@ export async function searchImage(
 async function fingerprintOf(paths: readonly string[]): Promise<string> {
   const hash = createHash("sha256");
   for (const path of paths) {
-    const { ino, size, ctimeMs } = (await stat(path).catch(() => undefined)) ?? {};
+    const { ino, size, ctimeMs } = (await stat(path).catch(ignoreUnshippable)) ?? {};
     hash.update(JSON.stringify([path, ino, size, ctimeMs]));
   }
   return hash.digest("hex");

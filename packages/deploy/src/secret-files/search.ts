@@ -84,8 +84,7 @@ export class SecretSearch {
    * cannot be built or packed either.
    */
   async find(folder: string, rules: readonly IgnoreRule[] = []): Promise<SecretFile[]> {
-    // If the folder has no real path, listing it fails too.
-    const root = await realpath(folder).catch(() => folder);
+    const root = await realPathOf(folder);
     const found: SecretFile[] = [];
     let reads = 0;
     for await (const names of listBreadthFirst(root, rules)) {
@@ -103,7 +102,7 @@ export class SecretSearch {
   /** The secret files of the project that are known without a search. */
   async known(directory: string): Promise<SecretFile[]> {
     const { recorded, secrets, loaded } = this.#known;
-    const root = await realpath(directory).catch(() => directory);
+    const root = await realPathOf(directory);
     const own = [...recorded, `${root}/.git/config`].filter((path) => path.startsWith(`${root}/`));
     return [...new Set([...own, ...secrets, ...loaded])].flatMap((path) => {
       const secret = this.#describe(path);
@@ -171,7 +170,11 @@ async function contextKeysOf(env: Environment): Promise<string[]> {
 }
 
 export async function realPathsOf(paths: readonly string[]): Promise<Set<string>> {
-  return new Set(await Promise.all(paths.map((path) => realpath(path).catch(() => path))));
+  return new Set(await Promise.all(paths.map(realPathOf)));
+}
+
+async function realPathOf(path: string): Promise<string> {
+  return (await realpath(path).catch(ignoreUnshippable)) ?? path;
 }
 
 /** Yields the regular files of each folder, by their names relative to `root`. */
@@ -202,6 +205,6 @@ async function* listBreadthFirst(
 const UNSHIPPABLE = new Set("ENOENT ENOTDIR EISDIR ELOOP ESPIPE ENXIO EACCES EPERM".split(" "));
 
 /** After any other error, such as `EMFILE`, the build might still ship what was not searched. */
-function ignoreUnshippable(error: unknown): undefined {
+export function ignoreUnshippable(error: unknown): undefined {
   if (!UNSHIPPABLE.has(codeOf(error))) throw error;
 }
