@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { chmod, symlink } from "node:fs/promises";
+import { chmod, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { ContainerSpec } from "@waggle/swarm-state";
@@ -51,6 +51,19 @@ describe("the user of a service", { tags: ["hosts", "mount"] }, () => {
     const mounts = [{ type: "bind", ...mount } as const];
     const script = "touch /mnt/file && echo written";
     expect(await outputOf(await testExecutor(), script, { mounts })).toEqual(["written"]);
+  });
+
+  test("is refused on a node whose setpriv is BusyBox's, and mounts are not offered", async () => {
+    const programs = await testFolder();
+    await writeFile(join(programs, "busybox"), "", { mode: 0o755 });
+    for (const name of ["setpriv", "mount"]) await symlink("busybox", join(programs, name));
+    vi.stubEnv("PATH", `${programs}:${PATH}`);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const executor = await testExecutor();
+    await expect(outputOf(executor, "id")).rejects.toThrow("needs Linux and util-linux");
+    expect(executor.describe!()).not.toMatchObject({
+      features: expect.arrayContaining(["process-mounts"]) as unknown,
+    });
   });
 
   test.each(["with", "without"])("has nothing of another service, %s mounts", async (mode) => {

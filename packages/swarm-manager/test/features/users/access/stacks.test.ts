@@ -1,4 +1,5 @@
-import type { ContainerSpec } from "@waggle/swarm-state";
+import { type ContainerSpec, STATE_VERSION } from "@waggle/swarm-state";
+import { clusterOf } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import type { DeployRequest, StackSpec } from "../../../../src/index.ts";
 import {
@@ -19,7 +20,7 @@ async function start(): Promise<StagedStack> {
   const run = await StagedStack.start();
   const { engine } = description("d");
   await run.swarm.join("d", {
-    engine: { ...engine, executors: ["docker"], features: ["host-access"] },
+    engine: { ...engine, executors: ["docker"], features: ["host-access"], relay: { port: 1 } },
   });
   return run;
 }
@@ -101,6 +102,22 @@ test("an administrator's privileged service can stay as it is, but not change, g
   expect(await refused(submit(run))).toContain("a privileged container");
   await submit(run, stack([web("crash")]));
   expect((await run.finish()).at(-1)).toBe("5 deployed as 3");
+});
+
+test("a user's deployment isolates an administrator's service of an earlier release", async () => {
+  const run = await start();
+  const setVersion = (stateVersion: number) =>
+    run.swarm.store.update((tx) => tx.update({ ...clusterOf(tx)!, stateVersion }));
+  const port = { name: "", protocol: "tcp", publishMode: "ingress", targetPort: 80 } as const;
+  const endpoint = { mode: "vip", ports: [{ ...port, publishedPort: 8080 }] } as const;
+  const published = service("shop_agent", "1", { ...image({ privileged: true }), endpoint });
+  await setVersion(21);
+  await run.deploy(stack([web("1"), published]));
+  await setVersion(STATE_VERSION);
+  expect(run.service("shop_agent")!.endpoint).not.toHaveProperty("isIsolated");
+  await submit(run, stack([web("2"), published]));
+  expect(await run.finish()).toEqual(["1 deployed", "2 deployed"]);
+  expect(run.service("shop_agent")!.endpoint).toHaveProperty("isIsolated", true);
 });
 
 test("the rollback after a user's failure does not restore a privileged service", async () => {
