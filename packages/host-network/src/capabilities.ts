@@ -22,8 +22,8 @@ interface UnsupportedReason {
 /** What this host supports. */
 export interface HostCapabilities {
   /**
-   * Largest MTU of a plain overlay network that this host can carry. Absent without overlay
-   * networks.
+   * Largest MTU of a plain overlay network that this host can carry. With encryption, it is up to
+   * 15 bytes less, which leaves room for WireGuard's padding. Absent without overlay networks.
    */
   readonly mtu?: number;
   /** Whether it supports overlay networks. */

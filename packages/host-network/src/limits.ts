@@ -115,6 +115,9 @@ export const VXLAN_OVER_IPV6_HEADER_BYTES = 70;
 /** Further overhead in an encrypted network: IPv6, UDP and WireGuard headers. */
 export const ENCRYPTION_HEADER_BYTES = 80;
 
+/** WireGuard pads what it encrypts to a multiple of this, up to the MTU of the sender's device. */
+export const WIREGUARD_BLOCK_BYTES = 16;
+
 /** Smallest MTU that IPv6 allows. Networks with IPv6 have at least this one. */
 export const IPV6_MTU_MIN = 1_280;
 

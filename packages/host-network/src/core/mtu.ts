@@ -1,4 +1,10 @@
-import { ENCRYPTION_HEADER_BYTES, IPV6_MTU_MIN, MTU_MIN } from "../limits.ts";
+import {
+  ENCRYPTION_HEADER_BYTES,
+  IPV6_MTU_MIN,
+  MTU_MIN,
+  VXLAN_OVER_IPV6_HEADER_BYTES,
+  WIREGUARD_BLOCK_BYTES,
+} from "../limits.ts";
 import type { OverlayNetwork } from "../types.ts";
 import type { HostConfig } from "./config.ts";
 import { usesWireGuard } from "./encryption.ts";
@@ -11,4 +17,13 @@ export function mtuOf(network: OverlayNetwork, config: HostConfig): number {
     : hostsMtu;
   // Below the minimum, the hosts fragment the packets of the tunnel.
   return Math.max(Math.min(mtu, limit), ipv6Subnet === undefined ? MTU_MIN : IPV6_MTU_MIN);
+}
+
+/**
+ * Lowers a host's MTU for plain networks until its largest encrypted packets need no padding. A
+ * sender with a larger MTU would pad them beyond what this host can receive.
+ */
+export function withoutPadding(mtu: number): number {
+  const payloadBytes = mtu - ENCRYPTION_HEADER_BYTES + VXLAN_OVER_IPV6_HEADER_BYTES;
+  return mtu - (payloadBytes % WIREGUARD_BLOCK_BYTES);
 }

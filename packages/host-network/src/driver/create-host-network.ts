@@ -2,6 +2,7 @@ import type { HostCapabilities } from "../capabilities.ts";
 import { canIsolate, hasIpv6, missingWireGuard, probeCapabilities } from "../capabilities.ts";
 import { createSystemClock } from "../clock.ts";
 import { isIpv6 } from "../core/ipv6.ts";
+import { withoutPadding } from "../core/mtu.ts";
 import { HostNetworkError } from "../errors.ts";
 import type { HostNetwork } from "../host-network.ts";
 import { DNS_PORT_PREFERRED, VXLAN_HEADER_BYTES, VXLAN_OVER_IPV6_HEADER_BYTES } from "../limits.ts";
@@ -41,7 +42,8 @@ export async function createHostNetwork(options: HostNetworkOptions): Promise<Ho
     cannotIsolate: !(await canIsolate(system, checked)),
     mtu: underlay.mtu - headerBytes,
   };
-  const capabilities = { ...basics, ipv6, encryption, mtu: config.mtu };
+  const mtu = noWireGuard === undefined ? withoutPadding(config.mtu) : config.mtu;
+  const capabilities = { ...basics, ipv6, encryption, mtu };
   const unlock = await lockTable(checked.table);
   if (noWireGuard === undefined) options.onWireGuardKey?.(privateKey);
   const { resolvers, standIn, partial = false } = options;

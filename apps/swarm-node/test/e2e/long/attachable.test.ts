@@ -224,7 +224,7 @@ describe("containers of `docker run` in the swarm's networks", { tags }, () => {
     // networks.
     const who = await worker.host.docker(["ps", "-aq", "--filter", "name=who"]);
     await worker.host.docker(["rm", "-f", "late", ...lines(who)]);
-    await worker.host.run(["ip", "link", "set", "eth0", "mtu", "1404"]);
+    await worker.host.run(["ip", "link", "set", "eth0", "mtu", "1400"]);
     await worker.node.start();
     await untilAttached("back", []);
     await untilAttached("front", ["db"]);
@@ -242,7 +242,7 @@ describe("containers of `docker run` in the swarm's networks", { tags }, () => {
       [manager, "new"],
     ] as const) {
       await until(`the MTU of ${container}`, async () => {
-        return (await docker(machine, "exec", container, "ip", "link")).includes("mtu 1274");
+        return (await docker(machine, "exec", container, "ip", "link")).includes("mtu 1258");
       });
     }
     await docker(manager, "exec", task, "sh", "-c", "head -c 300000 /dev/zero >/tmp/large");

@@ -92,8 +92,7 @@ describe("networks that adapt to their hosts", { tags }, () => {
   beforeAll(async () => {
     set = await createHosts({ count: 3, engines: false });
     [first, second, small] = set.all as [Host, Host, Host];
-    // WireGuard pads to 16 bytes, and no router fragments on this switch.
-    await small.run(["ip", "link", "set", "eth0", "mtu", "1308"]);
+    await small.run(["ip", "link", "set", "eth0", "mtu", "1300"]);
     await first.run(["ip", "addr", "add", "10.60.0.9/25", "dev", "eth0"]);
     await second.run(["ip", "route", "add", "10.60.1.0/24", "via", first.address]);
     nodes = set.all.map((host) =>
@@ -240,7 +239,7 @@ describe("networks that adapt to their hosts", { tags }, () => {
     await join(2);
     await createService("--name", "far", "--network", "back", ...on(small));
     // The new node is not in `front`.
-    await untilMtus("1178,1178,1370");
+    await untilMtus("1162,1162,1370");
     const web = `http://${small.address}`;
     await untilAnswer(small, `${web}/get/far:3000/get/web:3000/large`, String(LARGE).length);
     await untilAnswer(small, `${web}/get/far:3000/large`, LARGE);
@@ -248,7 +247,7 @@ describe("networks that adapt to their hosts", { tags }, () => {
     await untilAnswer(second, kept, `${LARGE} true`);
 
     await docker.run("service", "rm", "far");
-    await untilMtus("1178,1370,1370");
+    await untilMtus("1162,1370,1370");
     await untilAnswer(small, `${web}/udp/db`, 1400);
   });
 });
