@@ -181,6 +181,10 @@ test("an update without a hold is final, and encrypts the networks", async () =>
   const tunnels = await laptop.hosts.get(WORKER).run("ip -d -o link show type vxlan".split(" "));
   expect(tunnels).toMatch(/^(.* dev wgle-.*\n?)+$/);
   expect(await listUpgraded()).toEqual(ALL);
+  await expectUndisturbed();
+});
+
+test("the volume has the orders from all releases, and its standby copy gets new ones", async () => {
   await writeOrder(newCli, "h1");
   const all = Array.from({ length: orders }, (_, at) => `order ${at + 1}\n`);
   expect(await newCli("exec shop_db cat /data/orders")).toBe(all.join(""));

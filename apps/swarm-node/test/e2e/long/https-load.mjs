@@ -28,10 +28,11 @@ async function send({ address: host, method }, agent) {
 async function keepSending(client) {
   const agent = new Agent({ keepAlive: true });
   for (;;) {
+    const sentAt = new Date().toISOString();
     try {
       client.last = await send(client, agent);
     } catch (error) {
-      client.failures.push(error.message);
+      client.failures.push(`${error.message.trim()} (sent to ${client.address} at ${sentAt})`);
     }
     await sleep(pauseMs);
   }

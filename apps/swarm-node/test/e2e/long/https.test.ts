@@ -175,6 +175,7 @@ describe("an application with HTTPS and a schedule, on three hosts", { tags }, (
     const nodes = JSON.parse(await run("node ls --json")) as NodeJson[];
     const name = nodes.find((node) => node.ManagerStatus?.Leader)!.Description.Hostname!;
     alive = alive.filter((host) => host.name !== name);
+    const crash = `${name} crashed at ${new Date().toISOString()}`;
     await laptop.hosts.get(name).crash();
     await pebble.setAddresses(
       HOST,
@@ -184,8 +185,9 @@ describe("an application with HTTPS and a schedule, on three hosts", { tags }, (
     await untilReports((await countReports()) + 1);
     await renew();
     // A GET is repeated at another task. A POST is not, because the lost task may have handled it.
-    for (const { method, failures: lost } of await clients()) {
-      expect(lost).toEqual(
+    const all = await clients();
+    for (const { method, failures: lost } of all) {
+      expect(lost, `${crash}, and the clients saw ${JSON.stringify(all)}`).toEqual(
         method === "GET" || lost.length === 0 ? [] : [expect.stringMatching(/^502/)],
       );
     }
