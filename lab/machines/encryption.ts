@@ -6,7 +6,7 @@ import {
   measureStream,
   type Pair,
 } from "../bench/encryption/stream.ts";
-import { output } from "./run.ts";
+import { output, until } from "./run.ts";
 import { untilOn } from "./shop.ts";
 import { machineOf, type Site, ssh } from "./site.ts";
 
@@ -21,7 +21,15 @@ const DELETE_DEVICE = "ip link del $(ip -brief link | grep -o '^wgle-[^ ]*')";
 export async function compareEncryption(site: Site): Promise<void> {
   const pair: Pair = {
     receiver: "m2",
-    cli: (env, args) => output([...site.laptop, "env", ...env, "swarm-node", ...args]),
+    // Emulated managers are so slow that they often lose their leader. Each command is idempotent.
+    cli: async (env, args) => {
+      let text = "";
+      await until(`swarm-node ${args.join(" ")}`, async () => {
+        text = await output([...site.laptop, "env", ...env, "swarm-node", ...args]);
+        return true;
+      });
+      return text;
+    },
     onSender: (argv) => ssh(site, "m1", argv.join(" ")),
     watchCpu: async () => {
       const before = await readCpuSeconds(site);
