@@ -55,15 +55,13 @@ async function maskOfProject({ model, env, storedEnv }: StoredProject): Promise<
 
 /** Empty for a pipe, whose content only the first reader gets. */
 async function readSecret(file: string): Promise<string> {
-  // The deployment reports a file that is missing, or in a forbidden folder.
-  const stats = await stat(file).catch(() => undefined);
-  return stats?.isFile() === true ? readFile(file, "utf8").catch(ignoreForbidden) : "";
-}
-
-/** Neither the deployment nor a build can read such a file. */
-function ignoreForbidden(error: unknown): string {
-  if (codeOf(error) !== "EACCES") throw error;
-  return "";
+  try {
+    return (await stat(file)).isFile() ? await readFile(file, "utf8") : "";
+  } catch (error) {
+    // No build can read such a file either, and the deployment reports it.
+    if (["ENOENT", "ENOTDIR", "EACCES"].includes(codeOf(error))) return "";
+    throw error;
+  }
 }
 
 function named(values: Values, kind: NamedValue["kind"]): NamedValue[] {
