@@ -3,7 +3,7 @@
 //   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,
 //     deaths,endpoints,networks,relay,routes,dashboard,deploy,uplink,volumes,points,pauses,logs,
 //     locks,forward,objects,leases,small,host,idle,workers,thousand,memory,failover,offsite,
-//     sharing,sharing-model,encryption]
+//     sharing,sharing-model,encryption,growth] [--subjects NAME,NAME]
 //     [--rounds 5] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE]
 //     [--megabits RATE] [--networks] [--replicas COUNT] [--computing COUNT] [--quick] [--json]
 import { parseArgs } from "node:util";
@@ -17,6 +17,7 @@ import { measureFleet, missingForFleet } from "./bench/fleet.ts";
 import { measureFailover, missingForFailover } from "./bench/failover.ts";
 import { measureFollow } from "./bench/follow.ts";
 import { measureForward, missingForForward } from "./bench/forward.ts";
+import { measureGrowth, missingForGrowth } from "./bench/growth.ts";
 import { measureIdle, missingForIdle } from "./bench/idle.ts";
 import { measureIdleHost, missingForIdleHost } from "./bench/idle-host.ts";
 import { measureLocks, missingForLocks } from "./bench/locks.ts";
@@ -98,15 +99,17 @@ const parts = new Map<string, Part>([
   ["thousand", { measure: measureThousand, missing: missingForThousand, isLong: true }],
   ["sharing", { measure: measureSharing, missing: missingForSharing }],
   ["sharing-model", { measure: measureSharingModel }],
+  ["growth", { measure: measureGrowth, missing: missingForGrowth }],
   ["memory", { measure: measureMemory, missing: missingForMemory, isLong: true }],
 ]);
-const USAGE = `usage: npm run bench [-- --only ${[...parts.keys()].join()}] [--rounds COUNT] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--megabits RATE] [--networks] [--replicas COUNT] [--computing COUNT] [--quick] [--json]`;
+const USAGE = `usage: npm run bench [-- --only ${[...parts.keys()].join()}] [--subjects NAME,NAME] [--rounds COUNT] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--megabits RATE] [--networks] [--replicas COUNT] [--computing COUNT] [--quick] [--json]`;
 const usualParts = [...parts].flatMap(([name, { isLong }]) => (isLong === true ? [] : [name]));
 
 function parse() {
   const { values } = parseArgs({
     options: {
       only: { type: "string", default: usualParts.join(",") },
+      subjects: { type: "string" },
       rounds: { type: "string" },
       agents: { type: "string" },
       killed: { type: "string" },
@@ -137,6 +140,7 @@ function parse() {
     replicas: optional("replicas"),
     computing: optional("computing"),
     hasNetworks: values.networks,
+    subjects: values.subjects?.split(","),
     restarts: values.rounds === undefined ? undefined : rounds,
   };
   return { only, rounds, sizes, quick: values.quick, json: values.json };

@@ -76,6 +76,8 @@ export interface PartOptions {
   readonly megabytes?: number | undefined;
   /** The uplink of each node in `sharing`, in Mbit/s. Default: 20. */
   readonly megabits?: number | undefined;
+  /** The subjects of `growth`. Default: all. */
+  readonly subjects?: readonly string[] | undefined;
   /**
    * Only checks that the benchmark works: `orchestration`, `fleet` and `dials` then use small
    * swarms.

@@ -1,0 +1,31 @@
+import { loadProject, printModel, type Project } from "@waggle/compose";
+import { translateProject } from "@waggle/compose/stack";
+import { composeText } from "./project.ts";
+import { sizeAsJson, type Subject } from "./subject.ts";
+
+export const composeFile: Subject = {
+  name: "compose",
+  unit: "services",
+  size: 40,
+  async run(size, meter) {
+    const files = new Map([["/shop/compose.yaml", Buffer.from(composeText(size))]]);
+    const load = (): Promise<Project> =>
+      loadProject({
+        ...{ directory: "/shop", env: { PASSWORD: "not-a-secret" } },
+        fileSystem: { read: (path) => Promise.resolve(files.get(path)) },
+      });
+    const project = await load();
+    const rounds = { rounds: 5 };
+    await meter.measure("loadProject", async () => sizeAsJson((await load()).model), rounds);
+    await meter.measure(
+      "translateProject",
+      async () => sizeAsJson((await translateProject(project)).toSpec(new Map())),
+      rounds,
+    );
+    await meter.measure(
+      "printModel",
+      () => Promise.resolve({ bytes: printModel(project.model, "yaml").length }),
+      rounds,
+    );
+  },
+};
