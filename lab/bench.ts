@@ -5,7 +5,8 @@
 //     locks,forward,objects,leases,small,host,idle,workers,thousand,memory,failover,offsite,
 //     sharing,sharing-model,encryption,growth] [--subjects NAME,NAME]
 //     [--rounds 5] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE]
-//     [--megabits RATE] [--networks] [--replicas COUNT] [--computing COUNT] [--quick] [--json]
+//     [--megabits RATE] [--images COUNT] [--networks] [--replicas COUNT] [--computing COUNT]
+//     [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
@@ -102,7 +103,7 @@ const parts = new Map<string, Part>([
   ["growth", { measure: measureGrowth, missing: missingForGrowth }],
   ["memory", { measure: measureMemory, missing: missingForMemory, isLong: true }],
 ]);
-const USAGE = `usage: npm run bench [-- --only ${[...parts.keys()].join()}] [--subjects NAME,NAME] [--rounds COUNT] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--megabits RATE] [--networks] [--replicas COUNT] [--computing COUNT] [--quick] [--json]`;
+const USAGE = `usage: npm run bench [-- --only ${[...parts.keys()].join()}] [--subjects NAME,NAME] [--rounds COUNT] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--megabits RATE] [--images COUNT] [--networks] [--replicas COUNT] [--computing COUNT] [--quick] [--json]`;
 const usualParts = [...parts].flatMap(([name, { isLong }]) => (isLong === true ? [] : [name]));
 
 function parse() {
@@ -116,6 +117,7 @@ function parse() {
       rest: { type: "string" },
       megabytes: { type: "string" },
       megabits: { type: "string" },
+      images: { type: "string" },
       networks: { type: "boolean", default: false },
       replicas: { type: "string" },
       computing: { type: "string" },
@@ -128,7 +130,15 @@ function parse() {
   if (unknown !== undefined) throw new RangeError(`--only does not know "${unknown}"`);
   const rounds = countOf("--rounds", values.rounds ?? "5");
   const optional = (
-    name: "agents" | "killed" | "rest" | "megabytes" | "megabits" | "replicas" | "computing",
+    name:
+      | "agents"
+      | "killed"
+      | "rest"
+      | "megabytes"
+      | "megabits"
+      | "images"
+      | "replicas"
+      | "computing",
   ): number | undefined =>
     values[name] === undefined ? undefined : countOf(`--${name}`, values[name]);
   const sizes = {
@@ -137,6 +147,7 @@ function parse() {
     restSeconds: optional("rest"),
     megabytes: optional("megabytes"),
     megabits: optional("megabits"),
+    images: optional("images"),
     replicas: optional("replicas"),
     computing: optional("computing"),
     hasNetworks: values.networks,

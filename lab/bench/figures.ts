@@ -74,10 +74,12 @@ export interface PartOptions {
    * bundle of `sharing` 10, and the image of `sharing-model` 500.
    */
   readonly megabytes?: number | undefined;
-  /** The uplink of each node in `sharing`, in Mbit/s. Default: 20. */
+  /** The links in `sharing` (default: 8) and `sharing-model` (default: 1,000), in Mbit/s. */
   readonly megabits?: number | undefined;
   /** The subjects of `growth`. Default: all. */
   readonly subjects?: readonly string[] | undefined;
+  /** The images or bundles that `sharing` and `sharing-model` start at once. Default: 1. */
+  readonly images?: number | undefined;
   /**
    * Only checks that the benchmark works: `orchestration`, `fleet` and `dials` then use small
    * swarms.

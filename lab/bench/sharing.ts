@@ -14,14 +14,17 @@ import { installBaseline, installNode } from "./built-node.ts";
 import { type PartOptions, type Report, seconds, textRow } from "./figures.ts";
 import { limitUplink, sentBytes } from "./uplinks.ts";
 import { LargeSwarm } from "./workers/swarm.ts";
-import { SERVICE, WAIT } from "./workers/watched-swarm.ts";
+import { WAIT } from "./workers/watched-swarm.ts";
 
 const WORKER_NICENESS = 15;
 
 interface Figures {
   readonly ms: number;
-  /** All that the managers have sent, in copies of the bundle. */
+  /** All that the managers have sent, in copies of the bundles. */
   readonly managerCopies: number;
+  /** All that any node has sent, in copies for each worker. */
+  readonly copiesPerWorker: number;
+  readonly replacedTasks: number;
   readonly elections: number;
 }
 
@@ -29,7 +32,7 @@ export function missingForSharing(): string | undefined {
   return missingForHosts({ engines: false, programs: { curl: "curl", tc: "iproute2" } });
 }
 
-/** Brings one bundle to many real workers, while the uplink of each node is limited. */
+/** Brings bundles to many real workers, while the uplink of each node is limited. */
 export async function measureSharing(options: PartOptions): Promise<Report> {
   const {
     isQuick,
@@ -37,8 +40,9 @@ export async function measureSharing(options: PartOptions): Promise<Report> {
     agents: workers = isQuick ? 8 : 100,
     megabytes = isQuick ? 1 : 10,
     megabits = 8,
+    images = 1,
   } = options;
-  const layer = await packRandomFile(megabytes * 1e6);
+  const layers = await Array.fromAsync({ length: images }, () => packRandomFile(megabytes * 1e6));
   const results: Record<string, Figures> = {};
   const releases = {
     "this release": installNode,
@@ -49,47 +53,68 @@ export async function measureSharing(options: PartOptions): Promise<Report> {
     await using opened = new AsyncDisposableStack();
     const swarm = await LargeSwarm.start(workers, opened, releases[release]);
     await swarm.join(say);
-    results[release] = await distribute(swarm, layer, megabits);
+    results[release] = await distribute(swarm, layers, megabits);
     say(`all run after ${seconds(results[release].ms)}`);
   }
-  const rows = Object.entries(results).map(([release, { ms, managerCopies, elections }]) => {
+  const rows = Object.entries(results).map(([release, figures]) => {
+    const { ms, managerCopies, copiesPerWorker, elections, replacedTasks } = figures;
     const ratio = (ms / results[BASELINE.release]!.ms).toFixed(2);
     return textRow(
-      `${megabytes} MB to ${workers} workers at ${megabits} Mbit/s, ${release}`,
-      `${seconds(ms)}, ${ratio} of ${BASELINE.release}; the managers sent ${managerCopies.toFixed(1)} copies; ${elections} elections`,
+      `${images} × ${megabytes} MB to ${workers} workers at ${megabits} Mbit/s, ${release}`,
+      `${seconds(ms)}, ${ratio} of ${BASELINE.release}; the managers sent ${managerCopies.toFixed(1)} copies, and all nodes ${copiesPerWorker.toFixed(2)} for each worker; ${elections} elections, ${replacedTasks} tasks replaced`,
     );
   });
   return { rows, json: { sharing: results } };
 }
 
-async function distribute(swarm: LargeSwarm, layer: Buffer, megabits: number): Promise<Figures> {
+async function distribute(
+  swarm: LargeSwarm,
+  layers: readonly Buffer[],
+  megabits: number,
+): Promise<Figures> {
   const { managers, machines, workers } = swarm;
-  const Bundle = await uploadBundle(managers[0]!.node.client, layer);
+  const bundles = await Array.fromAsync(layers, (layer) => uploadBundle(swarm.api, layer));
+  const digests = layers.map(digestOf);
   // Without this wait, the last manager's own copy would count.
   const isCopied = async (): Promise<true | undefined> => {
-    const lists = managers.map(({ node }) => node.client.artifacts.missing([digestOf(layer)]));
+    const lists = managers.map(({ node }) => node.client.artifacts.missing(digests));
     return (await Promise.all(lists)).flat().length === 0 || undefined;
   };
-  await waitUntil("all managers to have the bundle", isCopied, WAIT);
+  await waitUntil("all managers to have the bundles", isCopied, WAIT);
   for (const { host } of machines) await limitUplink(host, megabits);
   for (const { node } of workers) await lowerPriority(node.pid!);
-  const managerHosts = managers.map(({ host }) => host);
-  const [termBefore, sentBefore] = [await swarm.term(), await sentBytes(managerHosts)];
+  const bytes = layers.reduce((sum, { length }) => sum + length, 0);
+  const copiesSentBy = async (senders: typeof machines): Promise<number> =>
+    (await sentBytes(senders.map(({ host }) => host))) / bytes;
+  const termBefore = await swarm.term();
+  const [byManagers, byAll] = [await copiesSentBy(managers), await copiesSentBy(machines)];
   const startMs = performance.now();
-  await swarm.api.services.create({
-    Name: SERVICE,
-    Mode: { Global: {} },
-    TaskTemplate: {
-      ContainerSpec: { Image: "process", Args: ["sleep", "86400"], Bundle },
-      Placement: { Constraints: ["node.role==worker"] },
-    },
-  });
-  const allRun = async (): Promise<true | undefined> =>
-    (await swarm.countRunning()) >= workers.length || undefined;
-  await waitUntil("all tasks to run", allRun, { ...WAIT, pollMs: 200 });
+  const creations = bundles.map((Bundle, at) =>
+    swarm.api.services.create({
+      Name: `sleeper${at}`,
+      Mode: { Global: {} },
+      TaskTemplate: {
+        ContainerSpec: { Image: "process", Args: ["sleep", "86400"], Bundle },
+        Placement: { Constraints: ["node.role==worker"] },
+      },
+    }),
+  );
+  await Promise.all(creations);
+  const tasks = bundles.length * workers.length;
+  const allRun = async (): Promise<true | undefined> => {
+    const services = await swarm.api.services.list({ status: true });
+    const running = services.reduce(
+      (sum, each) => sum + (each.ServiceStatus?.RunningTasks ?? 0),
+      0,
+    );
+    return running >= tasks || undefined;
+  };
+  await waitUntil("all tasks to run", allRun, { ...WAIT, pollMs: 500 });
   return {
     ms: performance.now() - startMs,
-    managerCopies: ((await sentBytes(managerHosts)) - sentBefore) / layer.length,
+    managerCopies: (await copiesSentBy(managers)) - byManagers,
+    copiesPerWorker: ((await copiesSentBy(machines)) - byAll) / workers.length,
+    replacedTasks: (await swarm.api.tasks.list()).length - tasks,
     elections: (await swarm.term()) - termBefore,
   };
 }

@@ -17,7 +17,7 @@ const never = new AbortController().signal;
 /** One link carries the image in 0.8 s. */
 async function prepare(managers: number, workers: number, layerBytes = 2_000_000) {
   const run = await startScenario(managers, workers);
-  const rollout = new Rollout(run.swarm, await uploadImage(run.swarm, [layerBytes]), 100e6);
+  const rollout = new Rollout(run.swarm, [await uploadImage(run.swarm, [layerBytes])], 100e6);
   const sharedFiles = async (hosts = rollout.workers) => {
     const lists = hosts.map(({ disk }) => disk.list(`${DATA_DIRECTORY}/shared-blobs`));
     return (await run.settle(Promise.all(lists))).flat();
@@ -87,7 +87,7 @@ test("in a small swarm, workers read from the managers and keep nothing", async 
 
 test("without a tracker, all workers read from the manager, a few at a time", async () => {
   const run = await startScenario(1, 2 * BLOB_READERS_AT_ONCE);
-  const rollout = new Rollout(run.swarm, await uploadImage(run.swarm, [1_000_000]), 50e6);
+  const rollout = new Rollout(run.swarm, [await uploadImage(run.swarm, [1_000_000])], 50e6);
   const [manager] = rollout.managers;
   manager!.member!.network.stopServing(PROTOCOLS.blobTracker.name);
   await rollout.start();
@@ -105,9 +105,9 @@ test("a worker gets no blob that its tasks do not need, from a manager or from a
   const [stranger, reader, ...others] = rollout.workers as SimulatedHost[];
   await rollout.start([`node.hostname!=${stranger!.name}`]);
   await rollout.untilRunning([reader!, ...others]);
-  const { digest, size, bytes } = rollout.image.layers[0]!;
+  const { digest, size, bytes } = rollout.images[0]!.layers[0]!;
   const askTracker = (host: SimulatedHost) => {
-    const blob = { artifact: rollout.image.digest, digest, size };
+    const blob = { artifact: rollout.images[0]!.digest, digest, size };
     const tracker = new TrackerClient(blob, dialerOf(host));
     return run.settle(tracker.report({ offset: 0, gain: 0, isWaiting: true }));
   };
@@ -154,7 +154,7 @@ test("workers that can store nothing still get the image", async () => {
 test("a worker that reaches no other waits for them once, not for each layer", async () => {
   const { swarm } = await startScenario(1, 8);
   const image = await uploadImage(swarm, Array(5).fill(300_000));
-  const rollout = new Rollout(swarm, image, 20e6);
+  const rollout = new Rollout(swarm, [image], 20e6);
   await rollout.start();
   await rollout.untilRunning();
   const late = swarm.addHost();

@@ -3,9 +3,8 @@ import type { LinkModel, SentFrame, SimulatedSwarm } from "../../../src/testing/
 /** 1 Gbit/s. */
 export const LINK_BYTES_PER_MS = 125_000;
 
-/** What each stream keeps in the queue of a link, which holds at most a second of traffic. */
+/** What each stream keeps in the queue of a link. */
 const WINDOW_BYTES = 256 * 1024;
-const QUEUE_MS_MAX = 1_000;
 
 /** Smaller frames are requests and keepalives. */
 const BULK_BYTES_MIN = 1_000;
@@ -13,12 +12,15 @@ const BULK_BYTES_MIN = 1_000;
 /** One direction of a host's link. It sends frames in the order of their arrival. */
 class Link {
   bytesPerMs = LINK_BYTES_PER_MS;
+  /** The traffic that its queue holds. */
+  queueMsMax = 1_000;
   freeAtMs = 0;
   streams = 0;
+  streamsMax = 0;
   bytes = 0;
 
   get queueMs(): number {
-    return Math.min(QUEUE_MS_MAX, (this.streams * WINDOW_BYTES) / this.bytesPerMs);
+    return Math.min(this.queueMsMax, (this.streams * WINDOW_BYTES) / this.bytesPerMs);
   }
 }
 
@@ -50,6 +52,14 @@ export class Links implements LinkModel {
     return this.#link(`${ip} down`);
   }
 
+  /** Slows the links of these hosts down. Their queues hold 100 ms, as in the `sharing` benchmark. */
+  limit(hosts: readonly { ip: string }[], upMegabits: number, downMegabits = upMegabits): void {
+    for (const host of hosts) {
+      Object.assign(this.up(host), { bytesPerMs: upMegabits * 125, queueMsMax: 100 });
+      Object.assign(this.down(host), { bytesPerMs: downMegabits * 125, queueMsMax: 100 });
+    }
+  }
+
   transmit({ protocol, bytes }: SentFrame, from: string, to: string): Promise<void> | undefined {
     if (!protocol.endsWith("blobs/1") || bytes.length < BULK_BYTES_MIN) return undefined;
     if (this.liars.has(from)) bytes[bytes.length - 1]! ^= 1;
@@ -59,6 +69,7 @@ export class Links implements LinkModel {
       const sendMs = (bytes.length * this.#scale) / link.bytesPerMs;
       link.freeAtMs = Math.max(link.freeAtMs, nowMs) + sendMs;
       link.streams += 1;
+      link.streamsMax = Math.max(link.streamsMax, link.streams);
       link.bytes += bytes.length;
     }
     return this.#swarm.sleep(Math.max(...ends.map((link) => link.freeAtMs)) - nowMs).then(() => {

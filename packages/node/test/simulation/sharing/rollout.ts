@@ -41,23 +41,34 @@ export async function uploadImage(
   return { digest: manifest.digest, layers };
 }
 
-/** A global service that brings one image to all workers, over limited links. */
+/** Uploads different images with one layer each. */
+export async function uploadImages(
+  swarm: SimulatedSwarm,
+  count: number,
+  layerBytes: number,
+): Promise<Image[]> {
+  const images = [];
+  for (let at = 0; at < count; at++) images.push(await uploadImage(swarm, [layerBytes], `${at} `));
+  return images;
+}
+
+/** Global services that bring one image each to all workers, over limited links. */
 export class Rollout {
   readonly swarm: SimulatedSwarm;
-  readonly image: Image;
+  readonly images: readonly Image[];
   readonly links: Links;
   readonly managers: readonly SimulatedHost[];
   readonly workers: readonly SimulatedHost[];
-  /** The time in which one link carries the image once. */
+  /** The time in which a link of 1 Gbit/s carries the images once. */
   readonly copyMs: number;
   readonly #bytes: number;
   #startMs = 0;
 
-  /** @param bytes - The size for which the image stands. */
-  constructor(swarm: SimulatedSwarm, image: Image, bytes: number) {
+  /** @param bytes - The size for which the images stand together. */
+  constructor(swarm: SimulatedSwarm, images: readonly Image[], bytes: number) {
     this.swarm = swarm;
-    this.image = image;
-    this.#bytes = image.layers.reduce((sum, { size }) => sum + size, 0);
+    this.images = images;
+    this.#bytes = images.flatMap(({ layers }) => layers).reduce((sum, { size }) => sum + size, 0);
     this.links = new Links(swarm, bytes / this.#bytes);
     this.managers = swarm.hosts.filter(({ manager }) => manager !== undefined);
     this.workers = swarm.hosts.filter(({ manager }) => manager === undefined);
@@ -77,7 +88,7 @@ export class Rollout {
     return [...(this.swarm.leader?.manager?.store.view().list("task") ?? [])];
   }
 
-  /** How many copies of the image these hosts have sent together. */
+  /** How many copies of the images these hosts have sent together. */
   copiesSentBy(hosts: readonly SimulatedHost[]): number {
     return hosts.reduce((sum, host) => sum + this.links.up(host).bytes, 0) / this.#bytes;
   }
@@ -89,18 +100,23 @@ export class Rollout {
 
   async start(constraints: string[] = []): Promise<void> {
     this.#startMs = this.swarm.nowMs;
-    const TaskTemplate = {
-      ContainerSpec: { Image: storedImageName("web", this.image.digest) },
-      Placement: { Constraints: ["node.role==worker", ...constraints] },
-    };
-    const spec = { Name: "web", Mode: { Global: {} }, TaskTemplate };
-    await this.swarm.settle(this.swarm.host(1).client.services.create(spec));
+    const creations = this.images.map(({ digest }, at) => {
+      const Name = `web${at || ""}`;
+      const TaskTemplate = {
+        ContainerSpec: { Image: storedImageName(Name, digest) },
+        Placement: { Constraints: ["node.role==worker", ...constraints] },
+      };
+      return this.swarm
+        .host(1)
+        .client.services.create({ Name, Mode: { Global: {} }, TaskTemplate });
+    });
+    await this.swarm.settle(Promise.all(creations));
   }
 
   /** Resolves to the time since the start. @throws if that exceeds `limitMs`. */
   async untilRunning(hosts = this.workers, limitMs = 600_000): Promise<number> {
     for (;;) {
-      const late = hosts.filter(({ tasks }) => tasks.running().length === 0);
+      const late = hosts.filter(({ tasks }) => tasks.running().length < this.images.length);
       if (late.length === 0) return this.elapsedMs;
       if (this.elapsedMs > limitMs) {
         throw new Error(`no task after ${limitMs} ms on ${late.map(({ name }) => name).join()}`);

@@ -33,7 +33,7 @@ class Run extends RandomRun {
       Math.floor(random.range(1_000_000, 2_000_000)),
     );
     const bytes = random.pick([20e6, 80e6, 200e6]);
-    const rollout = new Rollout(swarm, await uploadImage(swarm, sizes), bytes);
+    const rollout = new Rollout(swarm, [await uploadImage(swarm, sizes)], bytes);
     const { workers, managers, copyMs } = rollout;
     this.#allowedMs += COPY_TIMES_MAX * copyMs;
     for (const host of workers.filter(() => random.chance(0.08))) {
@@ -64,14 +64,14 @@ class Run extends RandomRun {
     if (rollout.copiesSentBy(workers) > 0) this.count("shared");
   }
 
-  #strike({ links, workers, image, copyMs }: Rollout, host: SimulatedHost, fault: Fault): void {
+  #strike({ links, workers, images, copyMs }: Rollout, host: SimulatedHost, fault: Fault): void {
     const { swarm, random } = this;
     const isWorker = workers.includes(host);
     this.count(`${isWorker ? "worker" : "manager"}: ${fault}`);
     swarm.record("run", host.name);
     // Readers may have to share the remaining sources.
     this.#allowedMs +=
-      copyMs + image.layers.length * (isWorker ? WORKER_FAULT_MS : MANAGER_FAULT_MS);
+      copyMs + images[0]!.layers.length * (isWorker ? WORKER_FAULT_MS : MANAGER_FAULT_MS);
     if (DELAYS_OWN_TASK.includes(fault)) this.#delayed.add(host);
     if (fault === "killed") host.crash("process");
     else if (fault === "power loss") host.crash("power");
