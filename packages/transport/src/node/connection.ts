@@ -11,6 +11,9 @@ import type { NodeSettings } from "./options.ts";
 
 const empty = new Uint8Array(0);
 
+/** Received bytes from which a side that sends nothing shows that it is alive, without a ping. */
+const UNANSWERED_BYTES_MAX = 4096;
+
 /**
  * A connection after its handshake.
  *
@@ -169,6 +172,9 @@ export class NodeConnection implements Connection, FramedSocketHandler {
       // interval then need no pings. Ping even if frames are queued, because a peer that receives
       // them regularly has no reason to send anything.
       this.#socket.write(FrameKind.ping, empty);
+    } else if (this.#socket.unansweredBytes >= UNANSWERED_BYTES_MAX) {
+      // On a slow link, the peer's pings can wait behind its data for longer than its timeout.
+      if (this.#socket.outboundBytes === 0) this.#socket.write(FrameKind.pong, empty);
     }
   }
 

@@ -23,6 +23,8 @@ export class FramedSocket {
   readonly remote: Address;
   /** Time of the last received bytes, by `performance.now()`. */
   lastReceivedMs: number = performance.now();
+  /** The bytes that have arrived since the last write. */
+  unansweredBytes = 0;
   readonly #socket: Socket;
   readonly #decoder: FrameDecoder;
   #corked = false;
@@ -73,6 +75,7 @@ export class FramedSocket {
    */
   write(kind: FrameKind, payload: Uint8Array): boolean {
     this.#cork();
+    this.unansweredBytes = 0;
     const bytes = Buffer.allocUnsafe(FRAME_HEADER_BYTES + payload.length);
     writeFrameHeader(bytes, kind, payload.length);
     bytes.set(payload, FRAME_HEADER_BYTES);
@@ -108,6 +111,7 @@ export class FramedSocket {
 
   #receive(chunk: Uint8Array): void {
     this.lastReceivedMs = performance.now();
+    this.unansweredBytes += chunk.length;
     for (const frame of this.#decoder.decode(chunk)) {
       if (this.#socket.destroyed) return;
       this.handler.onFrame(frame);

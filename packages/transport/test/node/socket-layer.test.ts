@@ -223,6 +223,27 @@ test("a ping is also sent behind a frame that is still queued", async () => {
   await eventually(() => Buffer.concat(received).subarray(-ping.length)).toEqual(ping);
 });
 
+test("a side that only receives says unasked that it lives", async () => {
+  const received: Buffer[] = [];
+  const port = await rawServer((socket) => {
+    socket.write(accept);
+    socket.on("data", (chunk: Buffer) => received.push(chunk));
+    socket.write(encodeFrame(FrameKind.data, new Uint8Array(8_000)));
+  });
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "performance"] });
+  try {
+    const connection = await dialTo(transportOf({}), port);
+    await connection.frames[Symbol.asyncIterator]().next();
+    // The check comes right after the data, so the peer is not silent.
+    vi.spyOn(performance, "now").mockReturnValue(performance.now());
+    vi.advanceTimersByTime(5_000);
+  } finally {
+    vi.useRealTimers();
+  }
+  const pong = Buffer.from(encodeFrame(FrameKind.pong, new Uint8Array(0)));
+  await eventually(() => Buffer.concat(received).subarray(-pong.length)).toEqual(pong);
+});
+
 test("a slow consumer says unasked that it lives, and does not take the peer for dead", async () => {
   const transport = transportOf({
     idlePingMs: 10,
