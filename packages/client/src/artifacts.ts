@@ -27,7 +27,7 @@ export interface Artifacts {
   missing(digests: readonly string[], options?: CallOptions): Promise<string[]>;
   /**
    * Uploads a blob. The manager refuses content that does not match the digest. The default timeout
-   * is an hour.
+   * is an hour, and starts again with each chunk.
    */
   upload(blob: BlobUpload, options?: CallOptions): Promise<void>;
   /**

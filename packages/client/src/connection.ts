@@ -121,7 +121,10 @@ export class Connection {
     this.#agent?.destroy();
   }
 
-  /** Sends a request and passes the response to `read`. The timeout covers both. */
+  /**
+   * Sends a request and passes the response to `read`. The timeout covers both, and starts again
+   * with each chunk of an upload.
+   */
   async #execute<T>(
     method: Method,
     path: string,
@@ -142,12 +145,27 @@ export class Connection {
     const late = `the node${this.#at} did not answer within ${timeoutMs / 1_000} s.${outcome}`;
     const startDeadline = (): (() => void) =>
       this.clock.setTimer(timeoutMs, () => call.abort(new ClientError("timeout", late)));
-    const cancel = startDeadline();
+    let cancel: (() => void) | undefined = startDeadline();
+    async function* restartingDeadline(
+      content: AsyncIterable<Uint8Array>,
+    ): AsyncGenerator<Uint8Array> {
+      for await (const chunk of content) {
+        cancel?.();
+        cancel &&= startDeadline();
+        yield chunk;
+      }
+    }
+    const content = options.content && restartingDeadline(options.content);
     const failure = (cause: unknown): unknown =>
       call.signal.aborted ? call.signal.reason : this.#errorOf(cause, outcome);
     try {
       const target = withQuery(path, options);
-      const { response, body } = await this.#send(method, target, options, call.signal);
+      const { response, body } = await this.#send(
+        method,
+        target,
+        { ...options, content },
+        call.signal,
+      );
       body.once("close", release);
       try {
         requireRelease(method, path, response.headers);
@@ -164,6 +182,7 @@ export class Connection {
       throw failure(error);
     } finally {
       cancel();
+      cancel = undefined;
     }
   }
 

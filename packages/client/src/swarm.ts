@@ -31,7 +31,7 @@ export interface BackupOptions extends CallOptions {
   readonly withLayers?: boolean | undefined;
 }
 
-/** Options for restoring a backup. The timeout includes the upload. */
+/** Options for restoring a backup. The timeout starts again with each chunk of the upload. */
 export interface RestoreOptions extends CallOptions {
   /** The key of the backup. */
   readonly key: string;

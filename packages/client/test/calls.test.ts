@@ -35,6 +35,20 @@ describe("requests over a stream", () => {
     await expect(next).rejects.toMatchObject({ code: "timeout" });
   });
 
+  it("starts the deadline of an upload again with each chunk", async () => {
+    const { client, clock } = connectTo(() => ({}));
+    const deadlines = new Set<() => void>();
+    async function* content(): AsyncGenerator<Uint8Array> {
+      for (const part of "abc") {
+        expect(clock.deadlines.size).toBe(1);
+        for (const deadline of clock.deadlines) deadlines.add(deadline);
+        yield await Promise.resolve(Buffer.from(part));
+      }
+    }
+    await client.artifacts.upload({ digest: "sha256:0", size: 3, content: content() });
+    expect([deadlines.size, clock.deadlines.size]).toEqual([3, 0]);
+  });
+
   it("says that an invalid request was not sent", async () => {
     const { client } = connectTo(() => ({}));
     await expect(client.swarm.restore(Readable.from([]), { key: "key\n" })).rejects.toMatchObject({
