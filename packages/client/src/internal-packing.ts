@@ -3,12 +3,7 @@
  * may change it.
  * @packageDocumentation
  */
-export {
-  decodeBlock,
-  decodeBlocks,
-  compressForLink,
-  type CompressionOptions,
-} from "./packing/compression.ts";
+export { decodeBlocks, compressForLink, type CompressionOptions } from "./packing/compression.ts";
 export { applyDelta, encodeDelta } from "./packing/delta.ts";
 export { PIECE_BYTES_MAX } from "./packing/limits.ts";
 export { type IndexedBlob, readIndex, writeIndex } from "./packing/pieces.ts";

@@ -40,7 +40,7 @@ export interface VolumeMoveOptions extends CallOptions {
   readonly alone?: boolean | undefined;
 }
 
-/** Options for importing a volume. The timeout starts again with each chunk; its default is a day. */
+/** Options for importing a volume. The timeout applies to each chunk; its default is a day. */
 export interface VolumeImportOptions extends Omit<VolumeMoveOptions, "noCopy"> {
   /** Default: the volume's node. */
   readonly node?: string | undefined;

@@ -16,4 +16,10 @@ export interface ArtifactSource {
     signal: AbortSignal,
     options?: { readonly readerChecks?: boolean; readonly size?: number | undefined },
   ): Promise<AsyncIterable<Uint8Array>>;
+  /**
+   * Calls `listener` every few seconds while bytes of any blob arrive. A blob may wait behind
+   * others for any time, so its download has stalled only if these calls stop. Returns a function
+   * that ends them.
+   */
+  watchProgress?(listener: () => void): () => void;
 }

@@ -53,8 +53,8 @@ function frameOf(bytes: Uint8Array, isCompressed: boolean): Buffer {
 }
 
 /** Decodes one complete frame. @throws RangeError if it is corrupt or too large. */
-export function decodeBlock(frame: Uint8Array): Buffer {
-  const bytes = Buffer.from(frame.buffer, frame.byteOffset, frame.length).subarray(HEAD_BYTES);
+function decodeBlock(frame: Buffer): Buffer {
+  const bytes = frame.subarray(HEAD_BYTES);
   if (frame[HEAD_BYTES - 1] === 0) return bytes;
   try {
     const options = { maxOutputLength: BLOCK_BYTES_MAX, chunkSize: OUTPUT_CHUNK_BYTES };
@@ -72,7 +72,8 @@ export async function* decodeBlocks(content: AsyncIterable<Uint8Array>): AsyncGe
     parts.push(chunk);
     have += chunk.length;
     if (have < need) continue;
-    let rest = Buffer.concat(parts);
+    // A chunk that is one whole frame needs no copy.
+    let rest = have === chunk.length ? asBuffer(chunk) : Buffer.concat(parts);
     for (;;) {
       need = HEAD_BYTES + (rest.length < HEAD_BYTES ? 0 : rest.readUIntBE(0, 3));
       if (need > HEAD_BYTES + BLOCK_BYTES_MAX) throw new RangeError("a block is too large");
@@ -83,4 +84,8 @@ export async function* decodeBlocks(content: AsyncIterable<Uint8Array>): AsyncGe
     [parts, have] = [[rest], rest.length];
   }
   if (have > 0) throw new RangeError("a block is cut off");
+}
+
+function asBuffer({ buffer, byteOffset, length }: Uint8Array): Buffer {
+  return Buffer.from(buffer, byteOffset, length);
 }

@@ -12,8 +12,10 @@ export async function downloadArtifact(
   source: ArtifactSource | undefined,
   artifact: string,
   signal: AbortSignal,
+  onProgress?: () => void,
 ): Promise<void> {
   const wrong: string[] = [];
+  const unwatch = onProgress && source?.watchProgress?.(onProgress);
   try {
     if (source === undefined) throw new Error("this node has no source of artifacts");
     const manifest = await buffer(await source.openBlob(artifact, artifact, signal));
@@ -27,6 +29,8 @@ export async function downloadArtifact(
     }
   } catch (cause) {
     throw new ExecutorError("temporary", messageOf(cause), { cause });
+  } finally {
+    unwatch?.();
   }
   if (wrong.length > 0) {
     throw new ExecutorError("start-failed", `simulated: wrong content in ${wrong.join(", ")}`);

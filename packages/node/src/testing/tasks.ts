@@ -223,7 +223,7 @@ export class SimulatedTasks {
       if (!isProcess(task)) await this.#untilEngineAnswers(signal);
     };
     return {
-      prepare: async ({ signal, onVolumes }) => {
+      prepare: async ({ signal, onProgress, onVolumes }) => {
         await work(this.#options.random.range(1, 300), signal);
         this.#maybeFail("image-unavailable", 0.03);
         this.#maybeFail("temporary", 0.1);
@@ -233,7 +233,7 @@ export class SimulatedTasks {
         }
         // The Engine keeps the image of a container.
         for (const digest of this.#prepared.has(id) ? [] : artifactsOf(task.spec.container)) {
-          await downloadArtifact(this.#artifacts, digest, signal);
+          await downloadArtifact(this.#artifacts, digest, signal, () => onProgress?.("pulling"));
         }
         await networks?.join(task, { signal });
         await call(() => this.#prepare(task));

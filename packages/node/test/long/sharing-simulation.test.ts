@@ -6,6 +6,7 @@ import { SHARED_BLOB_KEEP_MS } from "../../src/protocols/blob-sharing/limits.ts"
 import { TrackerClient } from "../../src/protocols/blob-sharing/tracker-client.ts";
 import { readRemoteBlob } from "../../src/protocols/blobs/client.ts";
 import { BLOB_READERS_AT_ONCE } from "../../src/protocols/blobs/limits.ts";
+import { LinkDelay } from "../../src/protocols/blobs/link-delay.ts";
 import { DATA_DIRECTORY, type SimulatedHost } from "../../src/testing/host.ts";
 import { startScenario } from "../simulation/scenario.ts";
 import { Rollout, uploadImage } from "../simulation/sharing/rollout.ts";
@@ -28,6 +29,7 @@ async function prepare(managers: number, workers: number, layerBytes = 2_000_000
 const dialerOf = ({ member }: SimulatedHost) => ({
   network: member!.network,
   gossip: { addressOf: () => undefined, stateOf: () => "alive" as const },
+  linkDelay: new LinkDelay(member!.network.clock),
   logger: console,
   managers: () => member!.knownManagers(),
 });

@@ -4,6 +4,7 @@ import { type BlobReference, BUNDLES_FEATURE, type Mount, type Task } from "@wag
 import {
   bundlesOf,
   isDigest,
+  onAbort,
   type PeriodicWork,
   runPeriodically,
   withScope,
@@ -144,6 +145,8 @@ export class BundleStore {
    * transfer.
    */
   #report(signal: AbortSignal, report: () => void): void {
+    const unwatch = this.#options.artifacts?.watchProgress?.(report);
+    onAbort(signal, () => unwatch?.());
     let seen = this.#receivedBytes;
     const context = { ...this.#options, signal };
     runPeriodically(context, "report progress", BUNDLE_PROGRESS_INTERVAL_MS, () => {

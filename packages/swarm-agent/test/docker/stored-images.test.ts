@@ -1,10 +1,14 @@
-import { Readable } from "node:stream";
+import { once } from "node:events";
+import { PassThrough, Readable } from "node:stream";
 import { IMAGE_MARKER_REPOSITORIES } from "@waggle/swarm-state/internal";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { EngineClient } from "../../src/docker/engine/client.ts";
+import { parseImageName } from "../../src/docker/images/image-name.ts";
 import { openLoopbackRegistry } from "../../src/docker/images/loopback-registry.ts";
 import { StoredImages } from "../../src/docker/images/stored-images.ts";
-import type { AgentClock } from "../../src/index.ts";
+import { PULL_SILENCE_MS } from "../../src/docker/limits.ts";
+import type { AgentClock, ArtifactSource } from "../../src/index.ts";
+import { createManualClock } from "../support/clock.ts";
 import { never } from "../support/processes.ts";
 
 const [IMAGE, LAYER, OTHER] = ["a", "b", "c"].map((digit) => `sha256:${digit.repeat(64)}`);
@@ -27,6 +31,50 @@ test("the registry serves one image, only for reading, and only with its passwor
   expect(await ask(`blobs/${LAYER}`, { secret: "wrong" })).toBe("401");
   expect(await ask(`blobs/${OTHER}`)).toBe("404");
   expect(await ask(`blobs/${LAYER}`, { method: "PUT" })).toBe("405");
+});
+
+test("a pull whose layer waits behind other downloads has a response, and does not time out", async () => {
+  const clock = createManualClock();
+  const manifest = JSON.stringify({ config: {}, layers: [{ digest: LAYER, size: 5 }] });
+  const listeners = new Set<() => void>();
+  const artifacts: ArtifactSource = {
+    openBlob: (_artifact, digest) =>
+      Promise.resolve(
+        digest === IMAGE ? Readable.from([Buffer.from(manifest)]) : new PassThrough(),
+      ),
+    watchProgress: (listener) => {
+      listeners.add(listener);
+      return () => void listeners.delete(listener);
+    },
+  };
+  const status = Promise.withResolvers<number>();
+  type Pull = Record<"query" | "headers", Record<string, string>> & { signal: AbortSignal };
+  const stream = async (_method: string, _path: string, { query, headers, signal }: Pull) => {
+    const login = Buffer.from(headers["x-registry-auth"]!, "base64url").toString();
+    const { username, password } = JSON.parse(login) as Record<string, string>;
+    const authorization = `Basic ${btoa(`${username}:${password}`)}`;
+    const url = `http://${query["fromImage"]!.replace("/", "/v2/")}/blobs/${LAYER}`;
+    status.resolve((await fetch(url, { headers: { authorization } })).status);
+    await once(signal, "abort");
+    throw new Error("aborted");
+  };
+  const images = new StoredImages({
+    engine: { stream } as unknown as EngineClient,
+    clock,
+    artifacts,
+  });
+  const report = vi.fn();
+  const name = parseImageName(`waggle.invalid/web@${IMAGE}`)!;
+  const failure = images.pull({ name, signal: never, report }).catch(String);
+  expect(await status.promise).toBe(200);
+  for (let count = 0; count < 4; count++) {
+    await clock.advance(PULL_SILENCE_MS / 2);
+    for (const listener of listeners) listener();
+  }
+  expect(report).toHaveBeenCalledTimes(4);
+  await clock.advance(PULL_SILENCE_MS);
+  expect(await failure).toContain("sent nothing for 5 minutes");
+  expect(listeners.size).toBe(0);
 });
 
 test("a stored image is removed when no container has used it for a day", async () => {

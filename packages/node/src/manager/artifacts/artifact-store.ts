@@ -17,6 +17,7 @@ import {
   createRemoteReplica,
 } from "../../protocols/blobs/client.ts";
 import { fetchBlob } from "../../protocols/blobs/fetch.ts";
+import { LinkDelay } from "../../protocols/blobs/link-delay.ts";
 import type { StoredDelta } from "../../protocols/blobs/messages.ts";
 import { createBlobServer } from "../../protocols/blobs/server.ts";
 import { DeltaBases } from "./delta-bases.ts";
@@ -52,7 +53,7 @@ export interface ArtifactStoreOptions extends Pick<
  */
 export class ArtifactStore implements ArtifactsPort {
   readonly own: LocalBlobs;
-  readonly #options: ArtifactStoreOptions;
+  readonly #options: ArtifactStoreOptions & BlobDialer;
   readonly #files: BlobFiles;
   readonly #replicator: ArtifactReplicator;
   readonly #stopped = new AbortController();
@@ -66,7 +67,7 @@ export class ArtifactStore implements ArtifactsPort {
       this.#replicator.check(store.view().listBy("artifact", "blob", digest));
     const own = new LocalBlobs({ nodeId, files, clock, logger, signal, onLost });
     const others = (): RemoteBlobReplica[] => this.#others();
-    this.#options = options;
+    this.#options = { ...options, linkDelay: new LinkDelay(clock) };
     this.#files = files;
     this.own = own;
     this.#replicator = new ArtifactReplicator({ ...options, files, own, others, clock, signal });

@@ -3,6 +3,7 @@ import { singleFlight } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
+import { DownloadQueue } from "../../protocols/blobs/download-queue.ts";
 import { fetchBlob } from "../../protocols/blobs/fetch.ts";
 import type { BlobReplica, OpenBlob, WantedBlob } from "../../protocols/blobs/messages.ts";
 import type { BlobFiles } from "./blob-files.ts";
@@ -52,6 +53,8 @@ export class LocalBlobs implements BlobReplica {
   readonly #options: LocalBlobsOptions;
   readonly #times = new Map<string, BlobTimes>();
   readonly #fetches = new Map<string, Promise<void>>();
+  /** By the manager that is asked first, so that one that hangs does not delay the others. */
+  readonly #queues = new Map<string | undefined, DownloadQueue>();
   readonly #checks = new Map<string, Promise<void>>();
 
   constructor(options: LocalBlobsOptions) {
@@ -94,6 +97,10 @@ export class LocalBlobs implements BlobReplica {
     rebuild?: (blob: BlobReference) => AsyncIterable<Uint8Array> | undefined,
   ): Promise<void> {
     const { files, clock, logger, signal } = this.#options;
+    const queue = this.#queues.getOrInsertComputed(
+      holders[0]?.nodeId,
+      () => new DownloadQueue(clock),
+    );
     const waiting = [...blobs];
     const work = async (): Promise<void> => {
       for (let blob; (blob = waiting.shift());) await fetchOne(blob);
@@ -116,7 +123,8 @@ export class LocalBlobs implements BlobReplica {
             error: messageOf(error),
           });
         }
-        await files.writeChecked(blob, fetchBlob({ digest }, { holders, clock, signal }));
+        const start = () => fetchBlob({ digest }, { holders, clock, signal });
+        await files.writeChecked(blob, queue.run(blob.size, start, signal));
       });
     };
     const results = await Promise.allSettled(Array.from({ length: BLOB_FETCHES_AT_ONCE }, work));

@@ -20,6 +20,7 @@ export const TRACKER_CALLS = {
       blob,
       offset: size,
       gain: size,
+      downloads: z.int().min(1).optional(),
       key: z.string().max(64).optional(),
       isWaiting: z.boolean(),
       failedSourceId: z.string().optional(),

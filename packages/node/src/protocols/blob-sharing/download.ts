@@ -2,12 +2,12 @@ import { forwardAbort, onAbort, runPeriodically } from "@waggle/swarm-state/inte
 import { isTransportError } from "@waggle/transport";
 import { messageOf } from "../../base/errors.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
-import { readRemoteBlob } from "../blobs/client.ts";
+import { type BlobDialer, readRemoteBlob } from "../blobs/client.ts";
+import type { DownloadQueue } from "../blobs/download-queue.ts";
 import { fetchBlob, type FetchOptions } from "../blobs/fetch.ts";
 import type { BlobReplica } from "../blobs/messages.ts";
 import type { TrackedBlob, WorkerSource } from "./calls.ts";
 import { REPORT_INTERVAL_MS, SOURCE_SILENCE_MS } from "./limits.ts";
-import { countBytes } from "./count-bytes.ts";
 import type { Isolation } from "./isolation.ts";
 import { checkPieces, DamagedPieceError, type PieceList } from "./pieces.ts";
 import type { SharedBlobCache, SharedBlobWriter } from "./shared-blob-cache.ts";
@@ -17,8 +17,9 @@ import { TrackerClient, type TrackerClientOptions } from "./tracker-client.ts";
 export interface DownloadOptions extends TrackerClientOptions {
   readonly cache: Pick<SharedBlobCache, "add">;
   readonly isolation: Isolation;
+  readonly queue: Pick<DownloadQueue, "active">;
   /** The managers' replicas, in the order in which to try them now. */
-  readonly managerReplicas: () => Pick<FetchOptions, "holders" | "onFailed">;
+  readonly managerReplicas: (dialer: BlobDialer) => Pick<FetchOptions, "holders" | "onFailed">;
 }
 
 /** The source that the tracker has chosen. */
@@ -46,7 +47,7 @@ export async function* downloadSharedBlob(
     signal.throwIfAborted();
     const { artifact, digest } = blob;
     const { clock } = options.network;
-    yield* fetchBlob({ artifact, digest }, { ...options.managerReplicas(), clock, signal });
+    yield* fetchBlob({ artifact, digest }, { ...options.managerReplicas(options), clock, signal });
     return;
   }
   const writer = await options.cache.add(blob);
@@ -62,6 +63,7 @@ interface DownloadParts extends DownloadOptions {
 
 class Download {
   readonly #parts: DownloadParts;
+  readonly #dialer: BlobDialer;
   /** Aborted when the blob is complete, or not wanted any more. */
   readonly #ended = new AbortController();
   #offset = 0;
@@ -75,6 +77,11 @@ class Download {
 
   constructor(parts: DownloadParts) {
     this.#parts = parts;
+    const onReceived = (bytes: number): void => {
+      this.#gain += bytes;
+      parts.onReceived?.(bytes);
+    };
+    this.#dialer = { ...parts, onReceived };
   }
 
   async *run(signal: AbortSignal): AsyncGenerator<Uint8Array, void> {
@@ -132,7 +139,7 @@ class Download {
     const offset = this.#offset;
     const server = { ...node, protocol: PROTOCOLS.sharedBlobs.name, silenceMs: SOURCE_SILENCE_MS };
     const request = { digest: blob.digest, offset, ticket };
-    const { chunks } = await readRemoteBlob(this.#parts, server, request, signal).catch(
+    const { chunks } = await readRemoteBlob(this.#dialer, server, request, signal).catch(
       (error: unknown) => {
         // A dial also counts if the tracker has moved this reader before the timeout.
         const isUnreachable = isTransportError(error) && !this.#ended.signal.aborted;
@@ -146,7 +153,7 @@ class Download {
 
   #readFromManagers(signal: AbortSignal): AsyncGenerator<Uint8Array, void> {
     const { blob, managerReplicas, network } = this.#parts;
-    const { holders, ...replicas } = managerReplicas();
+    const { holders, ...replicas } = managerReplicas(this.#dialer);
     return fetchBlob(
       { artifact: blob.artifact, digest: blob.digest },
       {
@@ -192,8 +199,7 @@ class Download {
   }
 
   #check(chunks: AsyncIterable<Uint8Array>, offset: number): AsyncGenerator<Uint8Array, void> {
-    const counted = countBytes(chunks, (bytes) => (this.#gain += bytes));
-    return checkPieces(counted, this.#parts.pieces, offset);
+    return checkPieces(chunks, this.#parts.pieces, offset);
   }
 
   #giveUp({ worker, ended }: Assignment): void {
@@ -221,10 +227,11 @@ class Download {
   }
 
   #takeProgress(): Progress {
-    const { isolation, writer } = this.#parts;
+    const { isolation, writer, queue } = this.#parts;
     const progress = {
       offset: this.#offset,
       gain: this.#gain,
+      downloads: Math.max(queue.active, 1),
       key: isolation.isActive ? undefined : writer?.key(),
       isWaiting: this.#isWaiting,
       failedSourceId: this.#failedSourceId,

@@ -10,11 +10,11 @@ export const REPORT_INTERVAL_MS = 2_000;
 /** Time for which a reader waits for the next frame of another worker. */
 export const SOURCE_SILENCE_MS = 3_000;
 
+/** Interval of the keepalives that a reader gets while it waits for a piece, or for its turn. */
+export const SOURCE_KEEPALIVE_MS = 1_000;
+
 /** Time for which a worker keeps a complete blob for others. */
 export const SHARED_BLOB_KEEP_MS: number = 15 * 60_000;
-
-/** Readers that a worker serves at a time, of all blobs together. */
-export const READERS_PER_WORKER_MAX = 16;
 
 /** Bytes of all blobs that a worker keeps for others. */
 export const SHARED_BYTES_MAX = 10_000_000_000;

@@ -3,10 +3,12 @@ import { withPeriodicGc } from "@waggle/swarm-agent/internal";
 import { onAbort } from "@waggle/swarm-state/internal";
 import { NodeError } from "../../base/errors.ts";
 import type { ConnectionHandler } from "../../peer/network/node-network.ts";
+import { limitPerWorker } from "../blobs/limit-per-worker.ts";
 import { createResponder, type ResponderOptions } from "../blobs/responder.ts";
+import { Turns } from "../blobs/turns.ts";
 import { ticketFor } from "./calls.ts";
 import { countBytes } from "./count-bytes.ts";
-import { READERS_PER_WORKER_MAX } from "./limits.ts";
+import { SOURCE_KEEPALIVE_MS } from "./limits.ts";
 import type { SharedBlobCache } from "./shared-blob-cache.ts";
 
 /** Time for which a worker waits for another that does not read. That one can go elsewhere. */
@@ -20,9 +22,9 @@ export interface SharedBlobServerOptions extends ResponderOptions {
 /** Serves `shared-blobs/1`: the `read` of `blobs/1`, for workers that have a ticket. */
 export function createSharedBlobServer(options: SharedBlobServerOptions): ConnectionHandler {
   const { cache, onSent } = options;
-  const respond = createResponder(options, READER_IDLE_MS);
-  let readers = 0;
-  return (connection, peer) =>
+  const turns = new Turns(options.platform.clock, SOURCE_KEEPALIVE_MS);
+  const respond = createResponder(options, READER_IDLE_MS, turns.recordProgress);
+  return limitPerWorker((connection, peer) =>
     respond(connection, (request, ended) => {
       if (request.type !== "read" || peer === undefined) throw notAllowed();
       const blob = cache.get(request.digest);
@@ -30,19 +32,13 @@ export function createSharedBlobServer(options: SharedBlobServerOptions): Connec
       if (blob === undefined || !isEqual(request.ticket, ticketFor(peer.nodeId, blob.key))) {
         throw notAllowed();
       }
-      if (readers >= READERS_PER_WORKER_MAX) {
-        throw new NodeError("unavailable", `it serves ${READERS_PER_WORKER_MAX} readers already`);
-      }
-      readers += 1;
       // An open file would keep its disk space.
       const release = onAbort(blob.discarded, () => connection.destroy());
-      onAbort(ended, () => {
-        readers -= 1;
-        release();
-      });
+      onAbort(ended, release);
       const chunks = countBytes(withPeriodicGc(blob.read(request.offset)), onSent);
-      return { size: blob.size, chunks };
-    });
+      return { size: blob.size, chunks: turns.take(chunks, ended) };
+    }),
+  );
 }
 
 function notAllowed(): NodeError {

@@ -4,10 +4,7 @@ import { orTimeout } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../base/clock.ts";
 import { NodeError } from "../../base/errors.ts";
 import { BLOB_CHUNK_BYTES } from "../blobs/limits.ts";
-import { SOURCE_SILENCE_MS } from "./limits.ts";
-
-/** Interval of the empty chunks that a reader gets while it waits for the next piece. */
-const KEEPALIVE_MS = SOURCE_SILENCE_MS / 3;
+import { SOURCE_KEEPALIVE_MS } from "./limits.ts";
 
 export interface SharedBlobOptions {
   readonly size: number;
@@ -61,7 +58,7 @@ export class SharedBlob {
       for (let at = offset; at < this.size;) {
         this.discarded.throwIfAborted();
         if (at >= this.length) {
-          const waited = await orTimeout(clock, KEEPALIVE_MS, this.#changed.promise);
+          const waited = await orTimeout(clock, SOURCE_KEEPALIVE_MS, this.#changed.promise);
           if (waited === "timeout" || at > this.length) yield new Uint8Array();
           continue;
         }

@@ -19,6 +19,9 @@ const FAILURES_MAX = 3;
 /** A reader is slow if it gets at most this share of the best rate. */
 const SLOW_SHARE = 1 / 5;
 
+/** What a slow reader must have missed before it moves. A move discards a part of a piece. */
+const MISSED_BYTES_MIN = 2 * BLOB_CHUNK_BYTES;
+
 /** Time without a byte after which a reader lags, although no other is ahead of it. */
 const STANDSTILL_MS = 7_000;
 
@@ -31,6 +34,8 @@ export interface Progress {
   readonly offset: number;
   /** The bytes that have arrived since its last report. A slow link takes long for one piece. */
   readonly gain: number;
+  /** The downloads that share its link, including this one. Default: 1. */
+  readonly downloads?: number | undefined;
   /** Set while it stores the blob for others. The tickets of its readers derive from it. */
   readonly key?: string | undefined;
   /** Whether it waits for its source. Otherwise its own executor sets the pace. */
@@ -57,6 +62,8 @@ export class TreeNode {
   advancedAtMs = 0;
   /** Consecutive reports in which it lagged. */
   laggingReports = 0;
+  /** The bytes that it would have got in addition during these reports, at the best rate. */
+  missedBytes = 0;
   /** Lagging reports that move it. It doubles with each move, because the reader may be slow. */
   patience = 1;
 
@@ -123,17 +130,21 @@ export class SourceTree {
    * Moves a reader that is both slow and far behind, or that has stood still for long. Slowness
    * alone means nothing: at the front, the managers' links set the pace.
    */
-  #checkPace(node: TreeNode, { gain, isWaiting }: Progress, nowMs: number): void {
+  #checkPace(node: TreeNode, { gain, downloads = 1, isWaiting }: Progress, nowMs: number): void {
     const isFarAhead = (offset: number): boolean =>
       offset - node.offset > 2 * (offset === this.#size ? gain : Math.max(gain, BLOB_CHUNK_BYTES));
-    const isBehind = gain <= this.#bestGain * SLOW_SHARE && isFarAhead(this.#front);
-    if (!isBehind && nowMs - node.advancedAtMs < STANDSTILL_MS) {
+    const fairGain = this.#bestGain / downloads;
+    const isBehind = gain <= fairGain * SLOW_SHARE && isFarAhead(this.#front);
+    const standsStill = nowMs - lastAdvanceMs(node) >= STANDSTILL_MS;
+    if (!isBehind && !standsStill) {
       node.laggingReports = 0;
       if (gain > 0) node.patience = 1;
       return;
     }
+    node.missedBytes = (node.laggingReports === 0 ? 0 : node.missedBytes) + fairGain - gain;
     node.laggingReports += 1;
     if (!isWaiting || node.laggingReports < node.patience || node.failures >= FAILURES_MAX) return;
+    if (!standsStill && node.missedBytes < MISSED_BYTES_MIN) return;
     const { source } = node;
     // A source that is not ahead lags itself, and may recover.
     if (typeof source === "object" && isFarAhead(source.offset)) source.complaints.add(node.nodeId);
@@ -183,6 +194,12 @@ function isServing({ key, servesUntilMs, complaints }: TreeNode, nowMs: number):
 /** Whether it takes the managers' bandwidth only for itself, although it could read elsewhere. */
 function isUselessSeed(node: TreeNode, nowMs: number): boolean {
   return node.source === "managers" && node.failures < FAILURES_MAX && !isServing(node, nowMs);
+}
+
+/** When it last got a byte, or a worker did whose next piece it waits for. */
+function lastAdvanceMs({ advancedAtMs, offset, source }: TreeNode): number {
+  if (typeof source !== "object" || source.offset > offset) return advancedAtMs;
+  return Math.max(advancedAtMs, lastAdvanceMs(source));
 }
 
 /** Whether the bytes of `node` pass through `other`. */

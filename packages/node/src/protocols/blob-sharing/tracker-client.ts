@@ -126,17 +126,19 @@ export class TrackerClient {
   }
 
   #open({ nodeId, address }: ManagerPeer): OpenTracker {
-    const { network, gossip } = this.#options;
+    const { network, gossip, linkDelay } = this.#options;
     const { signal } = this.#closed;
     const addresses = { stored: parseAddress(address), announced: gossip.addressOf(nodeId) };
     const dial = (signal: AbortSignal): Promise<Connection> =>
-      dialMoved(network, addresses, PROTOCOLS.blobTracker.name, {
-        nodeId,
-        signal,
-        hasDeadline: true,
-      });
+      linkDelay.measure(
+        dialMoved(network, addresses, PROTOCOLS.blobTracker.name, {
+          nodeId,
+          signal,
+          hasDeadline: true,
+        }),
+      );
     const rpc = new RpcClient(
-      () => withDeadline(network.clock, TRACKER_TIMEOUT_MS, dial, signal),
+      () => withDeadline(network.clock, linkDelay.extend(TRACKER_TIMEOUT_MS), dial, signal),
       network.clock,
     );
     const options = { timeoutMs: TRACKER_TIMEOUT_MS, signal };

@@ -1,7 +1,8 @@
-import { decodeBlock } from "@waggle/client/internal/packing";
+import { decodeBlocks } from "@waggle/client/internal/packing";
 import { withPeriodicGc } from "@waggle/swarm-agent/internal";
 import type { BlobReference, ManagerPeer } from "@waggle/swarm-state";
-import { parseAddress, TransportError } from "@waggle/transport";
+import { withDeadline } from "@waggle/swarm-state/internal";
+import { type Connection, parseAddress, TransportError } from "@waggle/transport";
 import { codeOf, NodeError } from "../../base/errors.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
 import { decodeJson } from "../../peer/json.ts";
@@ -9,11 +10,13 @@ import { DIAL_TIMEOUT_MS } from "../../peer/limits.ts";
 import { dialMoved } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { type ProtocolName, PROTOCOLS } from "../../peer/network/protocols.ts";
+import type { LinkDelay } from "./link-delay.ts";
 import {
   answerSchema,
   type BlobReplica,
   type BlobRequest,
   encode,
+  isKeepalive,
   type OpenBlob,
   type StoredDelta,
 } from "./messages.ts";
@@ -25,6 +28,9 @@ const BLOB_SILENCE_MS = 10_000;
 export interface BlobDialer {
   readonly network: Pick<NodeNetwork, "dial" | "clock">;
   readonly gossip: Pick<GossipNetwork, "addressOf">;
+  readonly linkDelay: LinkDelay;
+  /** Called with the bytes of each frame that carries a part of a blob. */
+  readonly onReceived?: (bytes: number) => void;
 }
 
 /** The blobs of a manager on another node. */
@@ -64,12 +70,19 @@ export async function readRemoteBlob(
   wanted: Omit<Extract<BlobRequest, { type: "read" }>, "type">,
   signal: AbortSignal,
 ): Promise<OpenBlob> {
-  const request = { type: "read", ...wanted, isPacked: true } as const;
+  const request = { type: "read", ...wanted, isPacked: true, acceptsParts: true } as const;
   const { size, next, close } = await sendBlobRequest(dialer, server, request, signal);
+  let at = wanted.offset;
+  async function* frames(): AsyncGenerator<Uint8Array> {
+    while (at < size) {
+      const frame = await next();
+      if (!isKeepalive(frame)) dialer.onReceived?.(frame.length);
+      yield frame;
+    }
+  }
   async function* chunks(): AsyncGenerator<Uint8Array> {
     try {
-      for (let at = wanted.offset; at < size;) {
-        const chunk = decodeBlock(await next());
+      for await (const chunk of decodeBlocks(frames())) {
         at += chunk.length;
         if (chunk.length > 0) yield chunk;
       }
@@ -89,16 +102,21 @@ interface BlobResponseStream {
 
 /** @throws NodeError `unavailable`, `timeout`, `protocol`; errors of the transport. */
 async function sendBlobRequest(
-  { network, gossip }: BlobDialer,
+  { network, gossip, linkDelay }: BlobDialer,
   { nodeId, address, protocol, silenceMs }: BlobServer,
   request: BlobRequest,
   signal: AbortSignal,
 ): Promise<BlobResponseStream> {
   const addresses = { stored: parseAddress(address), announced: gossip.addressOf(nodeId) };
-  const connection = await dialMoved(network, addresses, protocol, { nodeId, signal }).catch(
+  const dial = (signal: AbortSignal): Promise<Connection> =>
+    linkDelay.measure(
+      dialMoved(network, addresses, protocol, { nodeId, signal, hasDeadline: true }),
+    );
+  const dialMs = linkDelay.extend(DIAL_TIMEOUT_MS);
+  const connection = await withDeadline(network.clock, dialMs, dial, signal).catch(
     (cause: unknown) => {
       if (codeOf(cause) !== "aborted" || signal.aborted) throw cause;
-      const message = `no answer from ${address} within ${DIAL_TIMEOUT_MS / 1_000} s`;
+      const message = `no answer from ${address} within ${dialMs / 1_000} s`;
       throw new TransportError("timeout", message, { cause });
     },
   );
@@ -109,15 +127,16 @@ async function sendBlobRequest(
   signal.addEventListener("abort", close);
   const frames = connection.frames[Symbol.asyncIterator]();
   const next = async (): Promise<Uint8Array> => {
-    let failure = new NodeError("unavailable", "the connection was lost");
-    const cancel = network.clock.setTimer(silenceMs, () => {
-      failure = new NodeError("timeout", `it sent nothing for ${silenceMs / 1_000} s`);
+    let failure: NodeError | undefined;
+    const waitMs = linkDelay.extend(silenceMs);
+    const cancel = network.clock.setTimer(waitMs, () => {
+      failure = new NodeError("timeout", `it sent nothing for ${waitMs / 1_000} s`);
       close();
     });
     const frame = await frames.next().catch(() => undefined);
     cancel();
-    if (frame === undefined || frame.done === true) throw failure;
-    return frame.value;
+    if (frame !== undefined && frame.done !== true) return frame.value;
+    throw failure ?? new NodeError("unavailable", "the connection was lost");
   };
   try {
     signal.throwIfAborted();

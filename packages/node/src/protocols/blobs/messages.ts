@@ -4,7 +4,8 @@ import * as z from "zod";
 /*
  * `blobs/1` has one request for each connection, in JSON. The manager answers in JSON, too: any
  * number of times `busy`, and then `done` or `failed`. For `read`, frames with the bytes follow.
- * Each is one of `compressForLink`, or a keepalive without bytes. The dialer closes the connection.
+ * Each is a block of `compressForLink`, or a part of one if the request has `acceptsParts`. A block
+ * without bytes is a keepalive. The dialer closes the connection.
  *
  * `shared-blobs/1` is the same between workers, with only `read`.
  */
@@ -32,6 +33,7 @@ export const requestSchema = z.discriminatedUnion("type", [
     ...wanted,
     offset: size,
     isPacked,
+    acceptsParts: z.literal(true).optional(),
     ticket: z.string().optional(),
   }),
   /** The bytes did not match the digest: check the file, and replace it if it is damaged. */
@@ -72,6 +74,11 @@ export interface BlobReplica {
   readonly nodeId: string;
   read(blob: WantedBlob, offset: number, signal: AbortSignal): Promise<OpenBlob>;
   verify(blob: WantedBlob, signal: AbortSignal): Promise<void>;
+}
+
+/** Whether a frame after `done` is no longer than the head of a block, as a keepalive is. */
+export function isKeepalive(frame: Uint8Array): boolean {
+  return frame.length <= 4;
 }
 
 export function encode(message: BlobRequest | BlobResponse): Uint8Array {

@@ -6,8 +6,9 @@ import { messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
 import type { Platform } from "../../base/platform.ts";
 import { decodeJson } from "../../peer/json.ts";
+import { FrameSplitter } from "./frame-splitter.ts";
 import { BLOB_BUSY_INTERVAL_MS } from "./limits.ts";
-import { type BlobRequest, encode, type OpenBlob, requestSchema } from "./messages.ts";
+import { type BlobRequest, encode, isKeepalive, type OpenBlob, requestSchema } from "./messages.ts";
 
 /** Brotli quality levels. A fast link gets no compression. */
 const QUALITIES = [undefined, 1, 2];
@@ -29,10 +30,12 @@ export interface ResponderOptions {
 /**
  * Returns a function that reads the request of a connection, and sends the handler's answer.
  * @param idleMs - Time for which it waits for a dialer that neither sends nor reads.
+ * @param onProgress - Called after each frame with bytes of a blob.
  */
 export function createResponder(
   { platform: { clock, load }, logger }: ResponderOptions,
   idleMs: number,
+  onProgress?: () => void,
 ): (connection: Connection, handler: BlobHandler) => void {
   // Compress one chunk at a time, to leave the rest of the thread pool to the Raft log.
   const serialize = oneAtATime();
@@ -60,8 +63,14 @@ export function createResponder(
       await withIdleTimeout(
         connection.send(encode({ type: "done", size: result?.size ?? 0, isPacked })),
       );
-      const chunks = result && compressForLink(result.chunks, compression);
-      for await (const chunk of chunks ?? []) await withIdleTimeout(connection.send(chunk));
+      const splits = request.type === "read" && request.acceptsParts === true;
+      const splitter = new FrameSplitter(clock);
+      for await (const block of result ? compressForLink(result.chunks, compression) : []) {
+        for (const frame of splits ? splitter.split(block) : [block]) {
+          await withIdleTimeout(connection.send(frame));
+          if (!isKeepalive(frame)) onProgress?.();
+        }
+      }
     }
     // The dialer closes the connection when it has read everything.
     await withIdleTimeout(frames.next());

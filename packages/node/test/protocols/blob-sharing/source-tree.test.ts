@@ -1,6 +1,10 @@
 import { createRandom } from "@waggle/simkit";
 import { expect, test } from "vitest";
-import { SourceTree, TreeNode } from "../../../src/protocols/blob-sharing/source-tree.ts";
+import {
+  type Progress,
+  SourceTree,
+  TreeNode,
+} from "../../../src/protocols/blob-sharing/source-tree.ts";
 
 const SIZE = 1_000;
 
@@ -66,3 +70,36 @@ test.each([1, 2])(
     }
   },
 );
+
+/** Three seeds, and a reader of the first. */
+function startLargeTree() {
+  const tree = new SourceTree(1e9);
+  const nodes = Array.from({ length: 4 }, (_, at) => new TreeNode(`w${at}`));
+  const report = (node: TreeNode, nowMs: number, progress: Partial<Progress> = {}): void =>
+    tree.report(node, { offset: 0, gain: 0, key: "key", isWaiting: true, ...progress }, nowMs);
+  for (const node of nodes) report(node, 0);
+  return { report, seeds: nodes.slice(0, 3), reader: nodes[3]! };
+}
+
+test("a reader stays while its source receives the piece that it waits for", () => {
+  const { report, seeds, reader } = startLargeTree();
+  const advance = (nowMs: number, gain: number): void => {
+    for (const seed of seeds) report(seed, nowMs, { gain: seed === seeds[0] ? gain : 1 });
+    report(reader, nowMs);
+  };
+  for (let nowMs = 2_000; nowMs <= 20_000; nowMs += 2_000) advance(nowMs, 16_000);
+  expect([reader.source, reader.laggingReports]).toEqual([seeds[0], 0]);
+  advance(28_000, 0);
+  expect(reader.source).not.toBe(seeds[0]);
+});
+
+test.each([
+  { best: 60e6, downloads: 1, moves: true },
+  { best: 60e6, downloads: 3, moves: false },
+  { best: 240_000, downloads: 1, moves: false },
+])("a reader with a sixth of the best rate: %o", ({ best, downloads, moves }) => {
+  const { report, seeds, reader } = startLargeTree();
+  for (const seed of seeds) report(seed, 2_000, { offset: 1e8, gain: best });
+  report(reader, 2_000, { gain: best / 6, downloads });
+  expect(reader.source !== seeds[0]).toBe(moves);
+});

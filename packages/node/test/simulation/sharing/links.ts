@@ -52,7 +52,7 @@ export class Links implements LinkModel {
     return this.#link(`${ip} down`);
   }
 
-  /** Slows the links of these hosts down. Their queues hold 100 ms, as in the `sharing` benchmark. */
+  /** Slows the links of these hosts down. Their queues hold 100 ms, as in the benchmark. */
   limit(hosts: readonly { ip: string }[], upMegabits: number, downMegabits = upMegabits): void {
     for (const host of hosts) {
       Object.assign(this.up(host), { bytesPerMs: upMegabits * 125, queueMsMax: 100 });

@@ -68,6 +68,8 @@ export async function openLoopbackRegistry(
       "docker-content-digest": wanted,
     });
     if (method === "HEAD" || isManifest) return response.end(manifest);
+    // The blob may wait behind others for longer than the Engine waits for a response.
+    response.flushHeaders();
     const closed = new AbortController();
     response.once("close", () => closed.abort());
     sent.add(wanted);

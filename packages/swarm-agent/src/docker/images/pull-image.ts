@@ -1,4 +1,5 @@
 import { forwardAbort } from "@waggle/swarm-state/internal";
+import type { ArtifactSource } from "../../artifacts.ts";
 import { at, numberAt, textAt } from "../../base/json.ts";
 import { type AgentClock, monotonicMs } from "../../clock.ts";
 import { ExecutorError } from "../../errors.ts";
@@ -47,6 +48,11 @@ export interface PullOptions extends EngineContext {
   readonly signal: AbortSignal;
   /** Called every few seconds with the progress, e.g. `: 12 of 57 MB`. */
   readonly report: (text: string) => void;
+  /**
+   * Where the image comes from, if the managers store it. The Engine is silent while a layer waits
+   * behind those of other images.
+   */
+  readonly source?: Pick<ArtifactSource, "watchProgress">;
 }
 
 /** Pulls an image. @throws EngineError; ExecutorError `temporary`. */
@@ -56,28 +62,33 @@ export async function pullImage(options: PullOptions): Promise<void> {
   const watchSilence = (): (() => void) => clock.setTimer(PULL_SILENCE_MS, () => silent.abort());
   let cancelTimer = watchSilence();
   const release = forwardAbort(options.signal, silent);
+  const report = createReporter(clock, options.report);
+  const onProgress = (line?: unknown): void => {
+    cancelTimer();
+    cancelTimer = watchSilence();
+    report(line);
+  };
+  const unwatch = options.source?.watchProgress?.(onProgress);
   try {
     const lines = await engine.stream("POST", "/images/create", {
       query: { fromImage: name.repository, tag: name.tag },
       headers: registryAuth === "" ? {} : { "x-registry-auth": registryAuth },
       signal: silent.signal,
     });
-    const report = createReporter(clock, options.report);
     for await (const line of jsonLines(lines)) {
-      cancelTimer();
-      cancelTimer = watchSilence();
       // The status is 200 even if the pull fails later. The stream then contains the error.
       if (at(line, "errorDetail") !== undefined || textAt(line, "error") !== "") {
         const error = textAt(line, "errorDetail", "message") || textAt(line, "error");
         throw new EngineError(500, error);
       }
-      report(line);
+      onProgress(line);
     }
   } catch (error) {
     if (options.signal.aborted || !silent.signal.aborted) throw error;
     const minutes = PULL_SILENCE_MS / 60_000;
     throw new ExecutorError("temporary", `the registry sent nothing for ${minutes} minutes`);
   } finally {
+    unwatch?.();
     release();
     cancelTimer();
   }

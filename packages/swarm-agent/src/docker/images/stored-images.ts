@@ -71,7 +71,8 @@ export class StoredImages {
       repository: repository.replace(STORED_IMAGE_HOST, registry.host),
     };
     try {
-      await pullImage({ ...options, engine, clock, name, registryAuth: registry.registryAuth });
+      const { registryAuth } = registry;
+      await pullImage({ ...options, engine, clock, name, registryAuth, source: artifacts });
     } catch (error) {
       const failure = registry.failure();
       if (failure !== undefined) throwFetchError(failure);
