@@ -1,6 +1,6 @@
 import type { Transaction } from "@waggle/swarm-state";
 import type { ControlContext, ReadMethods } from "../control/method.ts";
-import { type ExplainContext, rankFindings } from "../explain/context.ts";
+import { createExplainContext, type ExplainContext, rankFindings } from "../explain/context.ts";
 import type { ChangePreview, Explanation, ProposedChange } from "../explain/explanation.ts";
 import { withFailingWork } from "../explain/failing-work.ts";
 import { withFork } from "../explain/fork.ts";
@@ -32,7 +32,7 @@ export interface ExplainReads {
 export const explainReads: ReadMethods<ExplainReads> = {
   explain: async (view, { kind, id }, context) => {
     const explanation = await withFork(context, ({ fork, time, pause }) =>
-      explainObject({ view: fork.view(), nowMs: time.nowMs, pause }, { kind, id }, context),
+      explainObject(createExplainContext(fork.view(), time.nowMs, pause), { kind, id }, context),
     );
     if (kind === "service") return withFailingWork(explanation, context, { serviceId: id });
     const isManager = kind === "node" && view.get(kind, id)?.manager !== undefined;

@@ -1,4 +1,5 @@
 import type { View } from "@waggle/swarm-state";
+import { createFailoverCache, type FailoverCache } from "../planner/failover/cache.ts";
 import type { Finding, FindingCause } from "./explanation.ts";
 import { FINDINGS_MAX, RELATED_OBJECTS_MAX } from "./limits.ts";
 
@@ -9,6 +10,17 @@ export interface ExplainContext {
   readonly nowMs: number;
   /** Await it in long loops, so that the event loop stays free. */
   readonly pause: () => Promise<void> | undefined;
+  /** Present if many volumes are explained. */
+  readonly failovers?: FailoverCache;
+}
+
+/** Creates a context in which the explanations of many objects share their work. */
+export function createExplainContext(
+  view: View,
+  nowMs: number,
+  pause: ExplainContext["pause"],
+): ExplainContext {
+  return { view, nowMs, pause, failovers: createFailoverCache(view) };
 }
 
 type FindingOptions = Partial<Pick<Finding, "details" | "advice" | "atMs" | "related">>;

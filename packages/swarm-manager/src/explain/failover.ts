@@ -43,11 +43,11 @@ export function restartsAfterOutage(view: View, task: Task): Finding | undefined
 
 /** The finding of a volume that is not failing over now. Its topic is the code of its obstacle. */
 export function protectionOf(
-  { view, nowMs }: ExplainContext,
+  { view, nowMs, failovers }: ExplainContext,
   volume: Volume,
 ): TopicFinding | undefined {
   const { name, nodeId, standby } = volume;
-  const { state, obstacle } = failoverStatusOf(view, volume, nowMs) ?? {};
+  const { state, obstacle } = failoverStatusOf(view, volume, nowMs, failovers) ?? {};
   const about = (topic: string, finding: Finding) => ({ topic, finding, causeCodes: [volume.id] });
   if (state === "armed") {
     const to = namedNode(view, standby?.copy?.nodeId ?? "").name;

@@ -19,6 +19,7 @@ export interface Rejection {
 
 /** The conditions for the tasks of one service version. */
 export interface NodeFilters {
+  readonly all: readonly NodeFilter[];
   passes(usage: UsedNode): boolean;
   /** All conditions that the node does not meet, in order. */
   unmet(usage: UsedNode): readonly NodeFilter[];
@@ -57,6 +58,7 @@ export function createNodeFilters(
     ...addressFilters(task, service, allocator),
   ];
   return {
+    all: filters,
     passes: (usage) => filters.every((filter) => filter.passes(usage)),
     unmet: (usage) => filters.filter((filter) => !filter.passes(usage)),
     explainNoNode: (usages) => {
@@ -79,6 +81,11 @@ export function dependsOnLoad({
   const { nanoCpus, memoryBytes, generic = [] } = reservations;
   const counts = [nanoCpus, memoryBytes, generic.length, hostPorts.length];
   return counts.some((count) => count > 0) || placement.maxReplicasPerNode > 0;
+}
+
+/** Whether the condition reads a node's other tasks. */
+export function readsLoad({ name }: NodeFilter): boolean {
+  return name === "resources" || name === "host-ports" || name === "max-replicas";
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { Change, Node, Task, View } from "@waggle/swarm-state";
 import type { ControlContext } from "../../control/method.ts";
-import type { ExplainContext } from "../../explain/context.ts";
+import { createExplainContext, type ExplainContext } from "../../explain/context.ts";
 import { withFork } from "../../explain/fork.ts";
 import type { FailingWork, LeaderContext } from "../../loop/reconcilers.ts";
 import { failingRoutesOf } from "../routes/failing.ts";
@@ -77,7 +77,7 @@ export class ProblemScanner {
       const names = new Set([...this.#changed, ...known]);
       this.#changed.clear();
       this.#hasNodeChanged = false;
-      const context = { view: fork.view(), nowMs: this.#alertContext.clock.now(), pause };
+      const context = createExplainContext(fork.view(), this.#alertContext.clock.now(), pause);
       const managers = this.#alertContext.managers();
       // The state does not say whether a manager is reachable.
       for (const id of managers.keys()) names.add(`node/${id}`);

@@ -17,6 +17,7 @@ import { yieldToEventLoop } from "../../clock.ts";
 import { DURATION_MS_MAX } from "../../control/limits.ts";
 import type { ReadMethods, WriteMethods } from "../../control/method.ts";
 import { withFailingWork } from "../../explain/failing-work.ts";
+import { createExplainContext } from "../../explain/context.ts";
 import { withFork } from "../../explain/fork.ts";
 import { anyText, checkParameters } from "../../requests.ts";
 import { requireStackAccess } from "../../rules/ownership.ts";
@@ -90,7 +91,7 @@ export const stackReads: ReadMethods<StackReads> = {
     const explanation = await withFork(context, async ({ fork, time, pause }) => {
       const { explainStack } = await import("./explain.ts");
       const view = fork.view();
-      return explainStack({ view, nowMs: time.nowMs, pause }, requireStack(view, name));
+      return explainStack(createExplainContext(view, time.nowMs, pause), requireStack(view, name));
     });
     return withFailingWork(explanation, context, { stack: name });
   },

@@ -10,7 +10,7 @@ import {
 import { clusterOfService } from "../../planner/clusters/lookup.ts";
 import { failoverStatusOf } from "../../planner/failover/status.ts";
 import { isActive } from "../../planner/task-predicates.ts";
-import { type FutureConsumersCache, volumesOf } from "../../planner/volumes/consumers.ts";
+import { volumesOf } from "../../planner/volumes/consumers.ts";
 import { offsiteOf } from "../../rules/offsite.ts";
 import { type FailoverObstacle, usableCopyOf } from "../../rules/standby.ts";
 import { isNodeLost } from "../../rules/volume-advice.ts";
@@ -53,14 +53,13 @@ export async function findData(context: StatusContext, scope: Scope): Promise<Lo
     for await (const each of unpinnedDataOf(context, service, pinned)) data.push(each);
     await pause();
   }
-  const cache: FutureConsumersCache = new Map();
   for (const pin of pinsOf(view, scope, servicesByPin.keys())) {
     await pause();
     const { name, nodeId, owner = "" } = pin;
     const services = servicesByPin.get(name) ?? [];
     const stack = services[0] === undefined ? owner : stackNameOf(services[0].spec);
     if (nodeId === "" || !scope.includes(stack) || isLate()) continue;
-    const exposure = exposureOf(context, pin, services, cache);
+    const exposure = exposureOf(context, pin, services);
     data.push({ name, nodeId, stack, services, pin, exposure });
   }
   return data;
@@ -99,15 +98,14 @@ async function* unpinnedDataOf(
 }
 
 function exposureOf(
-  { view, nowMs }: StatusContext,
+  { view, nowMs, failovers }: StatusContext,
   pin: Volume,
   services: readonly Service[],
-  cache: FutureConsumersCache,
 ): Exposure | undefined {
   if (isReplicatedByCluster(view, pin, services)) return { code: "cluster-member" };
   if (pathOfPin(pin.name) !== undefined) return { code: "host-path" };
   if (pin.standby?.settings === undefined) return { code: "no-standby" };
-  const failover = failoverStatusOf(view, pin, nowMs, cache);
+  const failover = failoverStatusOf(view, pin, nowMs, failovers);
   if (failover === undefined) return { code: "manual-failover" };
   const { obstacle } = failover;
   // A stranded service has its own entry, and the volume fails over without it.

@@ -1,5 +1,6 @@
 import { messageOf } from "@waggle/swarm-state/internal";
 import type { ControlContext, ReadMethods } from "../../control/method.ts";
+import { createExplainContext } from "../../explain/context.ts";
 import { withFork } from "../../explain/fork.ts";
 import type { StatusReads } from "./api.ts";
 
@@ -22,7 +23,7 @@ export const statusReads: ReadMethods<StatusReads> = {
     };
     return withFork(context, ({ fork, time, pause, isLate }) =>
       computeStatus(
-        { view: fork.view(), nowMs: time.nowMs, pause, isLate, live },
+        { ...createExplainContext(fork.view(), time.nowMs, pause), isLate, live },
         { stack, caller: context.caller },
       ),
     );

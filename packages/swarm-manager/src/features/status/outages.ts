@@ -2,7 +2,8 @@
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { groupBy, routePortsOf, routesOf } from "@waggle/swarm-state/internal";
 import { wouldBeReplaced } from "../../planner/failover/casualties.ts";
-import { Rehearsal } from "../../planner/failover/room.ts";
+import { tryEachLast } from "../../planner/failover/each-last.ts";
+import { Rehearsal, type Steps } from "../../planner/failover/rehearsal.ts";
 import { serversAmong } from "../../planner/failover/stand-ins.ts";
 import { dependsOnLoad } from "../../planner/node-filters.ts";
 import { isActive } from "../../planner/task-predicates.ts";
@@ -12,6 +13,9 @@ import { hasFence } from "../../rules/failover.ts";
 import { isNodeLost } from "../../rules/volume-advice.ts";
 import type { LocalData } from "./data.ts";
 import type { Scope, StatusContext } from "./scope.ts";
+
+/** Most steps of a rehearsal are cheaper than a look at the clock. */
+const STEPS_PER_PAUSE = 20;
 
 /** A service that depends on one node. */
 export interface Outage {
@@ -32,7 +36,7 @@ export async function findOutages(
   scope: Scope,
   data: readonly LocalData[],
 ): Promise<Outage[]> {
-  const { view, pause, isLate } = context;
+  const { view, pause } = context;
   const pins = new Map(data.flatMap((each) => (each.pin ? [[each.name, each] as const] : [])));
   const confined = new Map<string, Confined[]>();
   for (const service of scope.services) {
@@ -43,17 +47,29 @@ export async function findOutages(
     }
   }
   const outages: Outage[] = [];
+  const rehearsal = new Rehearsal(view);
   for (const [nodeId, here] of confined) {
+    const found = [];
     for (const { service, task } of here) {
-      if (isLate()) break;
+      await pause();
       const volumes = pinnedVolumesOf(view, task);
       const reasons: Outage["reasons"][number][] = volumes.flatMap(
         ({ name }) => pins.get(name)?.exposure?.code ?? [],
       );
       // The status of a failover covers the room for its services, and a cluster needs no room.
       const failsOver = volumes.some(({ standby }) => standby?.settings?.failover !== undefined);
-      const isCovered = failsOver || reasons.includes("cluster-member");
-      if (!isCovered && !(await fitsElsewhere(context, task))) reasons.push("no-other-node");
+      found.push({
+        service,
+        task,
+        reasons,
+        needsRoom: !failsOver && !reasons.includes("cluster-member"),
+      });
+    }
+    const asked = found.filter(({ needsRoom }) => needsRoom).map(({ task }) => task);
+    const misfits = await runUntilLate(context, findMisfits(view, rehearsal, nodeId, asked));
+    if (misfits === undefined) break;
+    for (const { service, task, reasons } of found) {
+      if (misfits.has(task)) reasons.push("no-other-node");
       if (staysStopped(view, service, task)) reasons.push("not-restarted");
       outages.push({ service, nodeId, reasons: [...new Set(reasons)] });
     }
@@ -72,33 +88,51 @@ function confinedTaskOf(view: View, service: Service): Task | undefined {
 }
 
 /**
- * Whether another node would take the task. It competes with the other tasks of its node, and the
- * scheduler may place these first.
+ * The tasks, of different services, that no other node would take. Each competes with the other
+ * tasks of its node, and the scheduler may place these first.
  */
-async function fitsElsewhere({ view, pause }: StatusContext, task: Task): Promise<boolean> {
-  await pause();
-  if (task.slot === 0) return false;
-  const rehearsal = new Rehearsal(view);
-  const displace = async (displaced: Task): Promise<boolean> => {
-    const steps = rehearsal.displaceInSteps(displaced);
-    for (;;) {
+function* findMisfits(
+  view: View,
+  rehearsal: Rehearsal,
+  nodeId: string,
+  tasks: readonly Task[],
+): Steps<Set<Task>> {
+  const misfits = new Set<Task>();
+  function* place(task: Task): Steps<void> {
+    if (task.slot === 0 || !(yield* rehearsal.place(rehearsal.displace(task)))) misfits.add(task);
+  }
+  const competing = new Map<string, Task>();
+  for (const task of tasks) {
+    if (dependsOnLoad(task)) competing.set(task.serviceId, task);
+    else yield* place(task);
+  }
+  if (competing.size === 0) return misfits;
+  using _trial = rehearsal.trial();
+  rehearsal.addFailovers([...view.listBy("volume", "node", nodeId)].filter(hasFence));
+  const competes = (task: Task): boolean =>
+    isActive(task) && dependsOnLoad(task) && pinnedVolumesOf(view, task).length === 0;
+  yield* tryEachLast(rehearsal, {
+    rivals: serversAmong(view, [...view.tasksOfNode(nodeId)].filter(competes)),
+    groupOf: ({ serviceId }) => serviceId,
+    groups: new Set(competing.keys()),
+    tryLast: (serviceId) => place(competing.get(serviceId)!),
+  });
+  return misfits;
+}
+
+/** Resolves to `undefined` if the time runs out. */
+async function runUntilLate<T>(
+  { pause, isLate }: StatusContext,
+  steps: Steps<T>,
+): Promise<T | undefined> {
+  while (!isLate()) {
+    for (let count = 0; count < STEPS_PER_PAUSE; count++) {
       const step = steps.next();
       if (step.done === true) return step.value;
-      await pause();
     }
-  };
-  if (dependsOnLoad(task)) {
-    rehearsal.addFailovers([...view.listBy("volume", "node", task.nodeId)].filter(hasFence));
-    const competes = (other: Task): boolean =>
-      isActive(other) &&
-      other.serviceId !== task.serviceId &&
-      dependsOnLoad(other) &&
-      pinnedVolumesOf(view, other).length === 0;
-    for (const other of serversAmong(view, [...view.tasksOfNode(task.nodeId)].filter(competes))) {
-      await displace(other);
-    }
+    await pause();
   }
-  return displace(task);
+  return undefined;
 }
 
 function staysStopped(view: View, service: Service, task: Task): boolean {

@@ -8,12 +8,9 @@ import { type FailoverObstacle, usableCopyOf } from "../../rules/standby.ts";
 import { isNodeLost } from "../../rules/volume-advice.ts";
 import { clusterOfService } from "../clusters/lookup.ts";
 import { isReplacementDeferred, wasAssigned } from "../task-predicates.ts";
-import {
-  allConsumersOf,
-  consistencyGroupOf,
-  type FutureConsumersCache,
-} from "../volumes/consumers.ts";
-import { type UsedVolumes, whyNoStart } from "./room.ts";
+import { allConsumersOf, consistencyGroupOf } from "../volumes/consumers.ts";
+import { createFailoverCache, type FailoverCache } from "./cache.ts";
+import type { UsedVolumes } from "./room.ts";
 
 /**
  * Why a failover of the volume would not bring its services back. The status, the lease, the alerts
@@ -24,10 +21,10 @@ export function failoverObstacleOf(
   view: View,
   volume: Volume,
   lostAtMs: number,
-  cache: FutureConsumersCache = new Map(),
+  { consumers, room }: FailoverCache = createFailoverCache(view),
 ): FailoverObstacle | undefined {
-  const group = consistencyGroupOf(view, volume, cache);
-  const users = group.flatMap(({ name }) => allConsumersOf(view, name, cache));
+  const group = consistencyGroupOf(view, volume, consumers);
+  const users = group.flatMap(({ name }) => allConsumersOf(view, name, consumers));
   const created = group.filter((each) => each.isCreated || each === volume);
   const obstacle =
     obstacleOfUse(view, { volumes: group, users }, lostAtMs) ??
@@ -40,7 +37,7 @@ export function failoverObstacleOf(
     obstacleOfAge(volume, lostAtMs) ??
     withCode("fence", group.map((each) => whyNoFenceFor(view, each)).find(Boolean)) ??
     obstacleOfCluster(view, users) ??
-    withCode("room", whyNoStart(view, { volumes: group, users }, standby))
+    withCode("room", room.whyNoStart({ volumes: group, users }, standby))
   );
 }
 

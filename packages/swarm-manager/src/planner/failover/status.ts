@@ -4,9 +4,9 @@ import { namedNode } from "../../rules/format.ts";
 import { copyStatusOf } from "../../rules/standby.ts";
 import type { FailoverObstacle, FailoverStatus, StandbyStatus } from "../../rules/standby.ts";
 import { isNodeLost } from "../../rules/volume-advice.ts";
-import { consistencyGroupOf, type FutureConsumersCache } from "../volumes/consumers.ts";
+import { consistencyGroupOf } from "../volumes/consumers.ts";
+import { createFailoverCache, type FailoverCache } from "./cache.ts";
 import { failoverObstacleOf } from "./obstacles.ts";
-import { strandedServiceOf } from "./room.ts";
 
 /**
  * Returns a function that gives a volume's standby status, or `undefined` if the volume has no
@@ -16,7 +16,7 @@ export function createStandbyReader(
   view: View,
   nowMs: number,
 ): (volume: Volume) => StandbyStatus | undefined {
-  const cache: FutureConsumersCache = new Map();
+  const cache = createFailoverCache(view);
   return (volume) => {
     const status = copyStatusOf(view, volume, nowMs);
     const failover = failoverStatusOf(view, volume, nowMs, cache);
@@ -29,16 +29,16 @@ export function failoverStatusOf(
   view: View,
   volume: Volume,
   nowMs: number,
-  cache: FutureConsumersCache = new Map(),
+  cache: FailoverCache = createFailoverCache(view),
 ): FailoverStatus | undefined {
   if (volume.standby?.settings?.failover === undefined) return undefined;
   if (isFailingOver(view, volume)) return { state: "failing-over" };
   if (isNodeLost(view, volume.nodeId)) return { state: "not-armed", obstacle: refusalOf(volume) };
-  const group = consistencyGroupOf(view, volume, cache);
+  const group = consistencyGroupOf(view, volume, cache.consumers);
   const obstacle =
     failoverObstacleOf(view, volume, nowMs, cache) ??
     obstacleOfLeases(view, volume, group) ??
-    obstacleOfStack(view, volume, group);
+    obstacleOfStack(view, volume, cache.room.strandedServiceOf(group));
   return obstacle === undefined ? { state: "armed" } : { state: "not-armed", obstacle };
 }
 
@@ -75,9 +75,8 @@ function obstacleOfLeases(
 function obstacleOfStack(
   view: View,
   volume: Volume,
-  group: readonly Volume[],
+  service: string | undefined,
 ): FailoverObstacle | undefined {
-  const service = strandedServiceOf(view, group);
   if (service === undefined) return undefined;
   const text = `The volume would fail over, but ${service} runs only on node ${namedNode(view, volume.nodeId).name}, and would fit on no other. Change its constraints, reservations or ports, or add a node.`;
   return { code: "stranded", text };

@@ -10,8 +10,8 @@ import {
   volumeNamed,
 } from "@waggle/swarm-state";
 import { deepEqual } from "../../../internal/deep-equal.ts";
+import { createFailoverCache, type FailoverCache } from "../../../planner/failover/cache.ts";
 import { failoverObstacleOf } from "../../../planner/failover/obstacles.ts";
-import type { FutureConsumersCache } from "../../../planner/volumes/consumers.ts";
 import { hasFence, isBeingReplaced } from "../../../rules/failover.ts";
 import { namedNode } from "../../../rules/format.ts";
 import { isNodeLost } from "../../../rules/volume-advice.ts";
@@ -51,7 +51,7 @@ export function recordReport(
   report: LeaseReport,
   { newId, contacts }: { readonly newId: () => string; readonly contacts: LeaseContacts },
 ): void {
-  const cache: FutureConsumersCache = new Map();
+  let cache = createFailoverCache(tx);
   for (const volume of volumesOn(tx, nodeId)) {
     const lease = volume.standby?.lease;
     const isOver = lease !== undefined && isRevoked(lease);
@@ -61,15 +61,14 @@ export function recordReport(
     else if (lease?.standbyId !== standbyId || isOver) {
       writeLease(tx, volume, { id: newId(), standbyId, state: "offered" });
     } else writeLease(tx, volume, confirmed(tx, lease, report, contacts));
+    // An armed volume takes room from the others.
+    if (hasFence(tx.get("volume", volume.id)!) !== hasFence(volume))
+      cache = createFailoverCache(tx);
   }
 }
 
 /** The node to which the volume could fail over now. Without one, a lease would only do harm. */
-function standbyFor(
-  tx: Transaction,
-  volume: Volume,
-  cache: FutureConsumersCache,
-): string | undefined {
+function standbyFor(tx: Transaction, volume: Volume, cache: FailoverCache): string | undefined {
   if (volume.standby?.settings?.failover === undefined) return undefined;
   return failoverObstacleOf(tx, volume, tx.nowMs, cache) ? undefined : volume.standby.copy?.nodeId;
 }

@@ -1,6 +1,6 @@
 import type { Node, View, Volume } from "@waggle/swarm-state";
 import { homeOfMember, otherMembersOf } from "../../../planner/clusters/data.ts";
-import { whyNoStart } from "../../../planner/failover/room.ts";
+import { FailoverRoom } from "../../../planner/failover/room.ts";
 import { isAvailable } from "../../../planner/task-predicates.ts";
 import { canHostStandby, whyNoTransfer } from "../../../planner/volumes/copy-store-placement.ts";
 import { requireObject } from "../../../require.ts";
@@ -104,7 +104,7 @@ async function findBetterTarget(
 }
 
 function hasRoom({ store, group }: StandbyRun, node: Node): boolean {
-  return whyNoStart(store.view(), group, node) === undefined;
+  return new FailoverRoom(store.view()).whyNoStart(group, node) === undefined;
 }
 
 /**
