@@ -28,6 +28,15 @@ export const CHOSEN_PORT_MIN = 30_000;
 /** The last such port. */
 export const CHOSEN_PORT_MAX = 32_767;
 
+/**
+ * Services and jobs of a swarm. A request that would add more is refused, before a runaway script
+ * exhausts the memory of all managers at once. One-off commands still run.
+ */
+export const SERVICES_MAX = 20_000;
+
+/** Stacks with revisions in a swarm. The first deployment of another one is refused. */
+export const STACKS_MAX = 5_000;
+
 /** Routes of a swarm. A service that would add more is refused. */
 export const ROUTES_MAX = 5_000;
 

@@ -37,6 +37,7 @@ import { changedJobFields, newJobFields } from "../../rules/schedules/job-fields
 import { isScheduled } from "../../rules/schedules/labels.ts";
 import { validateTimes } from "../../rules/schedules/occurrences.ts";
 import { claimVariables } from "../../rules/variables.ts";
+import { requireCapacityForServices } from "../../rules/swarm-size.ts";
 import type { CoreReads, CoreWrites } from "../api.ts";
 import { validateFailover } from "../validate/failover.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
@@ -89,9 +90,10 @@ export const serviceWrites: WriteMethods<
       const spec = validSpec(request.spec);
       validateTimes(spec, nextTime);
       const id = newId();
-      await store.update((tx) =>
-        writeNewService(tx, { id, spec: withOwnUser(tx, spec, undefined), newId }),
-      );
+      await store.update((tx) => {
+        requireCapacityForServices(tx, [spec.name]);
+        writeNewService(tx, { id, spec: withOwnUser(tx, spec, undefined), newId });
+      });
       return requireObject(store.view(), "service", id);
     },
   },

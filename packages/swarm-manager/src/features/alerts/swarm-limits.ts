@@ -7,7 +7,7 @@ import { capacityFindings, networkCapacityFindings, type Usage } from "../../exp
 import type { ExplainContext, TopicFinding } from "../../explain/context.ts";
 import type { Finding } from "../../explain/explanation.ts";
 import { rootExpiryFindings } from "../../explain/root-expiry.ts";
-import { CHOSEN_PORT_MAX, CHOSEN_PORT_MIN, ROUTES_MAX } from "../../rules/limits.ts";
+import { CHOSEN_PORT_MAX, CHOSEN_PORT_MIN, ROUTES_MAX, SERVICES_MAX, STACKS_MAX } from "../../rules/limits.ts";
 import { ARTIFACTS_MAX } from "../artifacts/limits.ts";
 import { USERS_MAX } from "../users/limits.ts";
 
@@ -93,6 +93,20 @@ async function endpointUsages({ view, pause }: ExplainContext): Promise<Usage[]>
 
 function objectUsages(view: View): Usage[] {
   return [
+    {
+      unit: "services",
+      used: view.count("service"),
+      limit: SERVICES_MAX,
+      effect: "new services are refused",
+      advice: "Remove unused services and stacks.",
+    },
+    {
+      unit: "stacks",
+      used: view.count("stack"),
+      limit: STACKS_MAX,
+      effect: "new stacks are refused",
+      advice: "Remove unused ones: `swarm-node stack rm NAME`.",
+    },
     {
       unit: "user accounts",
       used: view.count("user"),

@@ -44,6 +44,7 @@ import type { DeployRequest, StackSpec } from "./api.ts";
 import { withReadPaths } from "./data/readers.ts";
 import { createFileFinder, type StackFile } from "./files.ts";
 import { STACK_SERVICES_MAX } from "./limits.ts";
+import { requireCapacityForServices, requireCapacityForStack } from "../../rules/swarm-size.ts";
 import { servicesInOrder, withStackLabel } from "./normalise.ts";
 import { refuseFailoverOfMembers } from "./data/failover.ts";
 
@@ -79,7 +80,9 @@ export async function buildProposal(context: ForkWork, request: DeployRequest): 
   if (rollbackTo !== undefined) {
     throw invalid("a request has a spec or a revision to return to, not both");
   }
+  requireCapacityForStack(fork.view(), name);
   const proposal = await fromSpec(context, name, spec);
+  requireCapacityForServices(fork.view(), proposal.content.services.map((each) => each.spec.name));
   refuseFailoverOfMembers(fork.view(), proposal.content);
   await pause();
   // The store refuses a revision that is too large, or too new for a manager.
