@@ -12,6 +12,7 @@ import { imageOfService } from "@waggle/client/internal/images";
 import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
 import { ago, oneLine, renderJson, shortId } from "../../io/output.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
+import { FILTERED_IDS_MAX } from "../../limits.ts";
 import { isGlobal } from "./service-mode.ts";
 
 /** Prints tasks by service and slot. In each slot, the newest comes first. */
@@ -35,8 +36,8 @@ async function renderTasks(
   tasks: readonly TaskJson[],
   options?: TableOptions,
 ): Promise<string> {
-  const nodes = await client.nodes.list();
-  const services = await client.services.list();
+  const nodes = await listByIds(client.nodes, tasks.flatMap(({ NodeID }) => NodeID ?? []));
+  const services = await listByIds(client.services, tasks.map(({ ServiceID }) => ServiceID));
   const hosts = new Map(nodes.map((node) => [node.ID, node.Description.Hostname]));
   const byId = new Map(services.map((service) => [service.ID, service]));
   const hostOf = ({ NodeID: id = "" }: TaskJson): string => hosts.get(id) ?? id;
@@ -55,6 +56,16 @@ async function renderTasks(
     task.Status.Err ?? "",
   ]);
   return renderTable(["ID", "NAME", "IMAGE", "NODE", "DESIRED", "CURRENT", "ERROR"], rows, options);
+}
+
+/** Lists at least the objects with these ids. */
+async function listByIds<T>(
+  objects: { list(options: { readonly filters: Filters }): Promise<readonly T[]> },
+  ids: readonly string[],
+): Promise<readonly T[]> {
+  const id = [...new Set(ids)];
+  if (id.length === 0) return [];
+  return objects.list({ filters: id.length > FILTERED_IDS_MAX ? {} : { id } });
 }
 
 /**
