@@ -15,6 +15,7 @@ export const labPathImports: Readonly<Record<string, string>> = {
   "bench/orchestration.ts": "packages/swarm-manager/benchmarks/",
   "bench/throughput.ts": "packages/host-network/benchmarks/",
   "bench/sharing-model.ts": "packages/node/(src/testing|test/simulation)/",
+  "bench/growth/packages.ts": "packages/gossip-swim/benchmarks/",
   "sim-gossip.ts": "packages/gossip-swim/benchmarks/",
   "soak/simulations.ts": "packages/[^/]+/test/simulation/",
   "soak/store-application.ts": "packages/raft/test/simulation/",
@@ -25,12 +26,15 @@ export const labPathImports: Readonly<Record<string, string>> = {
   "bench/fleet-node.ts": "packages/node/src/",
   "bench/idle/crowd.ts": "packages/node/src/",
   "bench/thousand/dry-platform.ts": "packages/node/src/",
+  // A simulated manager opens no port, so this file serves its dashboard and its metrics.
+  "bench/growth/monitoring.ts": "packages/node/src/(manager/dashboard|metrics)/",
   // The model of backups joins the private parts that the manager, the node and the command line
   // have of this one feature.
   "soak/backups/site.ts": "packages/(node/src|swarm-manager)/",
   "soak/backups/storage.ts": "packages/node/src/backups/bucket/",
   "soak/backups/user.ts": "apps/swarm-node/src/offsite/",
   // The app is published as a bundle, and exports nothing.
+  "bench/growth/site.ts": "apps/swarm-node/src/cli/program",
   "support/interrupt.ts": "apps/swarm-node/src/processes/abort-with-npm",
   // This test watches the private tables of the API's fields, to find those that the comparison
   // does not send.

@@ -1,6 +1,6 @@
 import { loadProject, printModel, type Project } from "@waggle/compose";
 import { translateProject } from "@waggle/compose/stack";
-import { composeText } from "./project.ts";
+import { composeText, SERVICES_PER_APPLICATION } from "./project.ts";
 import { sizeAsJson, type Subject } from "./subject.ts";
 
 export const composeFile: Subject = {
@@ -8,7 +8,14 @@ export const composeFile: Subject = {
   unit: "services",
   size: 40,
   async run(size, meter) {
-    const files = new Map([["/shop/compose.yaml", Buffer.from(composeText(size))]]);
+    const files = new Map([
+      [
+        "/shop/compose.yaml",
+        Buffer.from(
+          composeText({ name: "shop", applications: Math.ceil(size / SERVICES_PER_APPLICATION) }),
+        ),
+      ],
+    ]);
     const load = (): Promise<Project> =>
       loadProject({
         ...{ directory: "/shop", env: { PASSWORD: "not-a-secret" } },
@@ -19,7 +26,7 @@ export const composeFile: Subject = {
     await meter.measure("loadProject", async () => sizeAsJson((await load()).model), rounds);
     await meter.measure(
       "translateProject",
-      async () => sizeAsJson((await translateProject(project)).toSpec(new Map())),
+      async () => sizeAsJson(await translate(project)),
       rounds,
     );
     await meter.measure(
@@ -29,3 +36,8 @@ export const composeFile: Subject = {
     );
   },
 };
+
+async function translate(project: Project): Promise<unknown> {
+  const { sources, toSpec } = await translateProject(project);
+  return toSpec(new Map(sources.map((source) => [source, "app"])));
+}

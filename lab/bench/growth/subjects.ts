@@ -1,4 +1,10 @@
+import { manyFailovers, manyNodes, manyRoutes, manyServices, manyStacks } from "./commands.ts";
 import { composeFile } from "./compose.ts";
+import { gossip, raft, store } from "./packages.ts";
+import { relay } from "./relay.ts";
 import type { Subject } from "./subject.ts";
 
-export const subjects: readonly Subject[] = [composeFile];
+export const subjects: readonly Subject[] = [
+  ...[manyServices, manyStacks, manyNodes, manyRoutes, manyFailovers],
+  ...[composeFile, relay, store, raft, gossip],
+];
