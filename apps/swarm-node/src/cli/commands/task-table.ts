@@ -36,8 +36,14 @@ async function renderTasks(
   tasks: readonly TaskJson[],
   options?: TableOptions,
 ): Promise<string> {
-  const nodes = await listByIds(client.nodes, tasks.flatMap(({ NodeID }) => NodeID ?? []));
-  const services = await listByIds(client.services, tasks.map(({ ServiceID }) => ServiceID));
+  const nodes = await listByIds(
+    client.nodes,
+    tasks.flatMap(({ NodeID }) => NodeID ?? []),
+  );
+  const services = await listByIds(
+    client.services,
+    tasks.map(({ ServiceID }) => ServiceID),
+  );
   const hosts = new Map(nodes.map((node) => [node.ID, node.Description.Hostname]));
   const byId = new Map(services.map((service) => [service.ID, service]));
   const hostOf = ({ NodeID: id = "" }: TaskJson): string => hosts.get(id) ?? id;

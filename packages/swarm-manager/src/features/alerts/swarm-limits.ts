@@ -7,7 +7,13 @@ import { capacityFindings, networkCapacityFindings, type Usage } from "../../exp
 import type { ExplainContext, TopicFinding } from "../../explain/context.ts";
 import type { Finding } from "../../explain/explanation.ts";
 import { rootExpiryFindings } from "../../explain/root-expiry.ts";
-import { CHOSEN_PORT_MAX, CHOSEN_PORT_MIN, ROUTES_MAX, SERVICES_MAX, STACKS_MAX } from "../../rules/limits.ts";
+import {
+  CHOSEN_PORT_MAX,
+  CHOSEN_PORT_MIN,
+  ROUTES_MAX,
+  SERVICES_MAX,
+  STACKS_MAX,
+} from "../../rules/limits.ts";
 import { ARTIFACTS_MAX } from "../artifacts/limits.ts";
 import { USERS_MAX } from "../users/limits.ts";
 

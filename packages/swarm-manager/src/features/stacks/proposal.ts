@@ -82,7 +82,10 @@ export async function buildProposal(context: ForkWork, request: DeployRequest): 
   }
   requireCapacityForStack(fork.view(), name);
   const proposal = await fromSpec(context, name, spec);
-  requireCapacityForServices(fork.view(), proposal.content.services.map((each) => each.spec.name));
+  requireCapacityForServices(
+    fork.view(),
+    proposal.content.services.map((each) => each.spec.name),
+  );
   refuseFailoverOfMembers(fork.view(), proposal.content);
   await pause();
   // The store refuses a revision that is too large, or too new for a manager.
