@@ -88,5 +88,5 @@ export const DF_ITEMS_MAX = 4;
 /** Size below which `df` folds an item into that shared row. */
 export const DF_ITEM_BYTES_MIN = 10_000_000;
 
-/** Ids in the filter of one list. For more, the command reads the whole list. */
-export const FILTERED_IDS_MAX = 100;
+/** Ids in the filter of one list. More take several requests, so that URLs stay below 8 KiB. */
+export const FILTERED_IDS_MAX = 200;

@@ -28,7 +28,7 @@ export class AddressAllocator {
   /** Whether all networks may have a free address for another task on the node. */
   hasFreeAddresses(node: Node, networkIds: readonly string[]): boolean {
     return networkIds.every(
-      (id) => !this.#full.has(id) && (this.#isIn(node, id) || !this.#fullForNodes.has(id)),
+      (id) => !this.#full.has(id) && (!this.#fullForNodes.has(id) || this.#isIn(node, id)),
     );
   }
 

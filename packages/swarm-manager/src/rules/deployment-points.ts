@@ -25,7 +25,7 @@ export function wantedPointOf({ id, deployment }: Stack): WantedPoint | undefine
 
 /** The points that deployments want of these volumes, in the order in which they asked. */
 export function wantedPointsFor(view: View, names: readonly string[]): WantedPoint[] {
-  return [...view.list("stack")]
+  return [...view.listBy("stack", "state", "deploying")]
     .flatMap((stack) => wantedPointOf(stack) ?? [])
     .filter(({ volumes }) => volumes.some((name) => names.includes(name)))
     .sort((a, b) => a.askedAtMs - b.askedAtMs);

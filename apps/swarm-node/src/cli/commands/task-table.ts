@@ -64,14 +64,16 @@ async function renderTasks(
   return renderTable(["ID", "NAME", "IMAGE", "NODE", "DESIRED", "CURRENT", "ERROR"], rows, options);
 }
 
-/** Lists at least the objects with these ids. */
 async function listByIds<T>(
   objects: { list(options: { readonly filters: Filters }): Promise<readonly T[]> },
   ids: readonly string[],
-): Promise<readonly T[]> {
-  const id = [...new Set(ids)];
-  if (id.length === 0) return [];
-  return objects.list({ filters: id.length > FILTERED_IDS_MAX ? {} : { id } });
+): Promise<T[]> {
+  const distinct = [...new Set(ids)];
+  const found: T[] = [];
+  while (distinct.length > 0) {
+    found.push(...(await objects.list({ filters: { id: distinct.splice(0, FILTERED_IDS_MAX) } })));
+  }
+  return found;
 }
 
 /**

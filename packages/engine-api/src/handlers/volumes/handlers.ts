@@ -230,7 +230,7 @@ async function importVolume(
  * if neither is known.
  */
 async function readVolumeLabels(exchange: Exchange, name: string): Promise<Labels | undefined> {
-  const views = await requireControl(exchange.ports).listVolumes();
+  const views = await requireControl(exchange.ports).listVolumes({ names: [name] });
   const found = views.find(({ volume }) => volume.name === name);
   if (found === undefined) return undefined;
   const facts = await openNodeVolumes(exchange, found.volume.nodeId)
@@ -241,7 +241,9 @@ async function readVolumeLabels(exchange: Exchange, name: string): Promise<Label
 
 async function resolveTargetNode(control: ControlApi, name: string, node: string): Promise<string> {
   if (node !== "") return findId(control, "node", node);
-  const found = (await control.listVolumes()).find(({ volume }) => volume.name === name);
+  const found = (await control.listVolumes({ names: [name] })).find(
+    ({ volume }) => volume.name === name,
+  );
   if (found !== undefined && found.volume.nodeId !== "") return found.volume.nodeId;
   throw new EngineApiError(
     400,

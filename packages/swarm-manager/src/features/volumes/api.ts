@@ -33,6 +33,8 @@ export interface VolumeListRequest {
    * Only the volumes that a service of this stack mounts. Default: those of all stacks, and others.
    */
   readonly stack?: string | undefined;
+  /** Only the volumes with these names. Default: those with any name. */
+  readonly names?: readonly string[] | undefined;
   /** Queries the nodes for sizes, which can take some seconds. Default: no. */
   readonly withSizes?: boolean | undefined;
 }

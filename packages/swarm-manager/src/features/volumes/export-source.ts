@@ -41,7 +41,7 @@ export async function findOtherCopy(
     throw new ExportError("not-found", `volume ${name} has no point ${point}`);
   }
   if (nodeId === undefined && !orStandby) return undefined;
-  const view = (await control.listVolumes({ all: true })).find(
+  const view = (await control.listVolumes({ all: true, names: [name] })).find(
     ({ volume }) => volume.name === name,
   );
   if (view === undefined || view.volume.nodeId === nodeId) return undefined;

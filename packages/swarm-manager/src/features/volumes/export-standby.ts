@@ -41,7 +41,10 @@ async function measure(
   { control }: ExportContext,
   volumes: readonly Volume[],
 ): Promise<number | undefined> {
-  const views = await control.listVolumes({ withSizes: true });
+  const views = await control.listVolumes({
+    withSizes: true,
+    names: volumes.map(({ name }) => name),
+  });
   const sizes = volumes.map(({ id, nodeId }) => {
     const copies = views.find(({ volume }) => volume.id === id)?.copies;
     return copies?.find((copy) => copy.nodeId === nodeId)?.bytes;

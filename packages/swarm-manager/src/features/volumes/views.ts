@@ -23,16 +23,20 @@ import { withMeasuredCopies } from "./measured-copies.ts";
 export async function listVolumes(
   context: MeasureContext,
   view: View,
-  { all = false, withSizes = false, stack }: VolumeListRequest = {},
+  { all = false, withSizes = false, stack, names }: VolumeListRequest = {},
 ): Promise<VolumeView[]> {
-  const isOfStack = (name: string): boolean =>
-    view.byName("service", name)?.spec.labels[STACK_LABEL] === stack;
+  const isWanted = ({ name }: Volume): boolean =>
+    names?.includes(name) !== false &&
+    (stack === undefined ||
+      servicesOf(view, name).some(({ spec }) => spec.labels[STACK_LABEL] === stack));
   const readers = createReaders(context, view);
-  const pinned = Array.from(view.list("volume"), (volume) =>
-    volumeView(context, view, volume, readers),
-  );
-  const listed = [...pinned.filter(isWorthListing), ...unpinnedVolumes(view, { all })];
-  const views = listed.filter(({ services }) => stack === undefined || services.some(isOfStack));
+  const pinned = [...view.list("volume")]
+    .filter(isWanted)
+    .map((volume) => volumeView(context, view, volume, readers));
+  const unpinned = unpinnedVolumes(view, { all })
+    .filter(isWanted)
+    .map((volume) => ({ ...volumeView({}, view, volume), isUnpinned: true }));
+  const views = [...pinned.filter(isWorthListing), ...unpinned];
   return withSizes ? withMeasuredCopies(context, view, views) : views;
 }
 
@@ -136,7 +140,7 @@ function isWorthListing({
  * Lists the volumes that have no pin. Without `all`, only those of which a node has a standby copy.
  * After losing a swarm, users need these to recover from the surviving copies.
  */
-function unpinnedVolumes(view: View, { all }: { readonly all: boolean }): VolumeView[] {
+function unpinnedVolumes(view: View, { all }: { readonly all: boolean }): Volume[] {
   const names = new Set<string>();
   for (const { description } of view.list("node")) {
     const { items = [], stored = [] } = description?.engine.volumes ?? {};
@@ -144,7 +148,7 @@ function unpinnedVolumes(view: View, { all }: { readonly all: boolean }): Volume
   }
   return [...names]
     .filter((name) => volumeNamed(view, name) === undefined)
-    .map((name) => ({ ...volumeView({}, view, unpinnedVolume(name)), isUnpinned: true }));
+    .map((name) => unpinnedVolume(name));
 }
 
 /**

@@ -58,7 +58,7 @@ function futureConsumersByVolume(view: View, service: PlannedService): Map<strin
 
 /** The services that mount the volume in a revision that is being deployed. */
 function* unwrittenServices(view: View, name: string): Generator<PlannedService> {
-  for (const stack of view.list("stack")) {
+  for (const stack of view.listBy("stack", "state", "deploying")) {
     for (const spec of deployingServicesByVolume(view, stack).get(name) ?? []) {
       yield { id: view.byName("service", spec.name)?.id ?? "", spec };
     }

@@ -68,7 +68,9 @@ class StandbyReconciler implements LeaderReconciler {
   allKeys(view: View): string[] {
     const requestingServices = [...view.listBy("service", "label", STANDBY_EVERY_LABEL)];
     const names = Array.from(view.listBy("volume", "state", "standby"), ({ name }) => name);
-    const wanted = [...view.list("stack")].flatMap((stack) => wantedPointOf(stack)?.volumes ?? []);
+    const wanted = [...view.listBy("stack", "state", "deploying")].flatMap(
+      (stack) => wantedPointOf(stack)?.volumes ?? [],
+    );
     return [
       ...names,
       ...wanted,

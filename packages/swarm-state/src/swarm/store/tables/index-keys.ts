@@ -20,7 +20,7 @@ import { textKeys } from "./text-index.ts";
  * | --- | --- | --- |
  * | `service`, `node` | an id | tasks of the service or node; volumes of the node |
  * | `replica` | `replicaKey`; `SERVICE.SLOT` | tasks of the replica, including ended ones; its own volumes and paths |
- * | `state` | `new`, `pending`; `down`; `moving`, `standby` | tasks that wait for the scheduler; nodes that are down; volumes with a move, with a standby |
+ * | `state` | `new`, `pending`; `down`; `moving`, `standby`; `deploying` | tasks that wait for the scheduler; nodes that are down; volumes with a move, with a standby; stacks with a deployment in progress |
  * | `desired` | a value of `shownDesiredState` | tasks with the desired state |
  * | `role` | `manager`, `worker`; `member` | nodes with the desired role; nodes in the Raft group |
  * | `running` | an id | running tasks of the service |
@@ -128,6 +128,8 @@ export function indexEntries(object: SwarmObject): readonly string[] {
       const digests = object.spec.services.flatMap(({ spec }) => artifactsOf(spec.task.container));
       return Array.from(new Set(digests), (digest) => indexEntry("artifact", digest));
     }
+    case "stack":
+      return object.deployment.state === "deploying" ? [indexEntry("state", "deploying")] : [];
     case "artifact":
       return object.blobs.map(({ digest }) => indexEntry("blob", digest));
     case "volume":
