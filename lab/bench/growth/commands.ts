@@ -16,11 +16,18 @@ type Scope = "object" | "stack" | "swarm";
 /** `FILE` stands for the option that selects the project `shop`, and `TIMES` for the past. */
 const READS: Readonly<Record<Scope, readonly string[]>> = {
   object: [
-    ...[`service inspect ${WEB}`, `service ps ${WEB}`, `service logs ${WEB}`, "env ls FILE"],
+    ...[`service inspect ${WEB}`, `service ps ${WEB}`, `service logs ${WEB}`],
     ...[`explain service ${WEB}`, `plan scale ${WEB}=3`],
   ],
   stack: [
-    ...["ps FILE", "logs FILE", "stack ps shop", "stack history shop", "stack config FILE"],
+    ...[
+      "ps FILE",
+      "env ls FILE",
+      "logs FILE",
+      "stack ps shop",
+      "stack history shop",
+      "stack config FILE",
+    ],
     ...["explain stack shop", "status shop", "deploy --dry-run FILE", "top --stack shop"],
   ],
   swarm: [
@@ -163,7 +170,7 @@ async function measureCommands(
   const change = (name: string, command: (round: number) => string, options?: StepOptions) =>
     meter.measure(name, (round) => site.change(command(round)), options);
   await change("stack rollback", () => "stack rollback shop --yes --detach", about("stack", 2));
-  await change("env set", (round) => `env set ${file} KEY=${round}`, about("object", 3));
+  await change("env set", (round) => `env set ${file} KEY=${round}`, about("stack", 3));
   await change(
     "service scale",
     (round) => `service scale --detach ${WEB}=${2 + round}`,
