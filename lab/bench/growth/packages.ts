@@ -61,7 +61,9 @@ export const raft: Subject = {
       stateMachine: () => ({
         apply: (entries) => entries.map(() => undefined),
         snapshot: () => Readable.from([new Uint8Array(1)]),
-        restore: async (_index, chunks) => void (await buffer(chunks)),
+        restore: async (_index, chunks) => {
+          await buffer(chunks);
+        },
       }),
     });
     const leader = await cluster.elected();

@@ -115,7 +115,10 @@ function* findMisfits(
     rivals: serversAmong(view, [...view.tasksOfNode(nodeId)].filter(competes)),
     groupOf: ({ serviceId }) => serviceId,
     groups: new Set(competing.keys()),
-    tryLast: (serviceId) => place(competing.get(serviceId)!),
+    *tryLast(serviceId) {
+      const task = competing.get(serviceId);
+      if (task !== undefined) yield* place(task);
+    },
   });
   return misfits;
 }

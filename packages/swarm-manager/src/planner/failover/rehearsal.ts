@@ -23,7 +23,7 @@ export function runSteps<T>(steps: Steps<T>): T {
   }
 }
 
-/** A task of the lost node. It remembers what does not depend on the load, for all rehearsals of one view. */
+/** A task of the lost node. It remembers what no load changes, for all rehearsals of one view. */
 export interface Displaced {
   readonly task: Task;
   /** The nodes that would take it without their load, as far as `unchecked` has been read. */
@@ -74,7 +74,7 @@ export class Rehearsal {
     counts: (filter: NodeFilter) => boolean,
   ): Misfit | undefined {
     for (const task of tasks) {
-      const { next, all } = this.#conditionsOf(task, node);
+      const { next, all } = this.#createConditions(task, node);
       const usage = dependsOnLoad(next) ? this.#usageOf(node) : { ...emptyUsage(), node };
       const unmet = all.find((filter) => counts(filter) && !filter.passes(usage));
       if (unmet !== undefined) return { task, unmet };
@@ -112,7 +112,8 @@ export class Rehearsal {
     for (let at = 0, compared = 0; compared < COMPARED_NODES_MAX; at++) {
       const node = candidates[at] ?? (yield* this.#nextCandidate(displaced));
       if (node === undefined) break;
-      if (!displaced.conditions!.ofLoad.every((each) => each.passes(this.#usageOf(node)))) {
+      const { ofLoad } = this.#cachedConditions(displaced, node);
+      if (!ofLoad.every((each) => each.passes(this.#usageOf(node)))) {
         yield;
         continue;
       }
@@ -121,9 +122,10 @@ export class Rehearsal {
       const usage = this.#usageOf(node);
       if (best === undefined || compareLoad(usage, best, task.serviceId) < 0) best = usage;
     }
-    if (best !== undefined) this.#count(displaced.conditions!.next, best.node, 1);
     yield;
-    return best !== undefined;
+    if (best === undefined) return false;
+    this.#count(this.#cachedConditions(displaced, best.node).next, best.node, 1);
+    return true;
   }
 
   *#nextCandidate(displaced: Displaced): Steps<Node | undefined> {
@@ -134,7 +136,7 @@ export class Rehearsal {
       // The constraints are much cheaper to check than all filters.
       if (node.id === task.nodeId || !meetsConstraints(node, spec)) continue;
       yield;
-      const { all } = (displaced.conditions ??= this.#conditionsOf(task, node));
+      const { all } = this.#cachedConditions(displaced, node);
       const idle = { ...emptyUsage(), node };
       if (!all.every((filter) => filter.passes(idle))) continue;
       candidates.push(node);
@@ -143,8 +145,12 @@ export class Rehearsal {
     return undefined;
   }
 
+  #cachedConditions(displaced: Displaced, anyNode: Node): Conditions {
+    return (displaced.conditions ??= this.#createConditions(displaced.task, anyNode));
+  }
+
   /** The conditions are the same for all nodes, so `anyNode` only completes the task. */
-  #conditionsOf(task: Task, anyNode: Node): Conditions {
+  #createConditions(task: Task, anyNode: Node): Conditions {
     const view = this.#view;
     const next = standInFor(view, task, anyNode);
     const filters = createNodeFilters(next, view.get("service", task.serviceId), this.#allocator);

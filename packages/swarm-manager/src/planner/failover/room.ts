@@ -84,8 +84,8 @@ export class FailoverRoom {
         rehearsal.addFailovers(unarmed);
         // The scheduler may place the other tasks first.
         for (const each of bystanders) {
-          if (dependsOnLoad(each.displaced.task) && !isAtRisk(each))
-            runSteps(rehearsal.place(each.displaced));
+          if (isAtRisk(each) || !dependsOnLoad(each.displaced.task)) continue;
+          runSteps(rehearsal.place(each.displaced));
         }
       }
       const placed = atRisk.filter((each) => runSteps(rehearsal.place(each)));

@@ -62,8 +62,8 @@ export function recordReport(
       writeLease(tx, volume, { id: newId(), standbyId, state: "offered" });
     } else writeLease(tx, volume, confirmed(tx, lease, report, contacts));
     // An armed volume takes room from the others.
-    if (hasFence(tx.get("volume", volume.id)!) !== hasFence(volume))
-      cache = createFailoverCache(tx);
+    const written = tx.get("volume", volume.id) ?? volume;
+    if (hasFence(written) !== hasFence(volume)) cache = createFailoverCache(tx);
   }
 }
 
