@@ -205,6 +205,17 @@ export default defineConfig(
     plugins: { n: node },
     rules: { "n/no-unsupported-features/node-builtins": "error" },
   },
+  {
+    // Copies of volumes use three experimental modules, and check for the newest one first. See
+    // docs/decisions/0137-copies-follow-events.md.
+    files: ["packages/swarm-agent/src/{docker/copies/{database,records},system/libc}.ts"],
+    rules: {
+      "n/no-unsupported-features/node-builtins": [
+        "error",
+        { allowExperimental: true, version: ">=26.9" },
+      ],
+    },
+  },
   Object.keys(allowedImports).flatMap(limitsOf),
   simulated,
   labImports("**/*.{ts,mjs}"),

@@ -204,6 +204,7 @@ export type { TaskUsage, UsagePoint } from "./swarm/ports/task-usage.ts";
 export type { VolumeAccess, VolumeFacts, VolumeWriteOptions } from "./swarm/ports/volume-access.ts";
 export type {
   CopiedVolume,
+  ChangesRequest,
   CopyRequest,
   CopyResult,
   CopyStage,

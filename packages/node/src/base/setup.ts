@@ -62,8 +62,8 @@ export interface NodeSetup {
    */
   readonly diskWarningPercent?: number | undefined;
   /**
-   * Whether a manager holds the swarm's state version, so that the nodes can go back to the release
-   * that they were upgraded from. Default: no.
+   * Whether a manager holds the swarm's state version, and each node the format of its standby
+   * copies, so that they can go back to the release that they were upgraded from. Default: no.
    */
   readonly holdsUpgrade?: boolean | undefined;
   /** Time without the leader after which a manager may start an election. Default: 500. */

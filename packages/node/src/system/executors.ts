@@ -54,7 +54,7 @@ export function lateExecutor(
 /** Processes, and containers if the node has a Docker Engine. */
 export const systemExecutors: ExecutorPort = {
   create: (context, { nodeId, networks, relay, artifacts, clock, onDocker }) => {
-    const { dataDirectory, hostname, lateEngine, apiSockets, logger } = context;
+    const { dataDirectory, hostname, lateEngine, apiSockets, holdsUpgrade, logger } = context;
     const oomScoreBase = oomScoreOfTasks();
     const common = {
       nodeHostname: hostname,
@@ -67,7 +67,7 @@ export const systemExecutors: ExecutorPort = {
     };
     const dockerAt = (socketPath: string): Executor => {
       const directory = join(dataDirectory, "agent");
-      const options = { ...common, nodeId, socketPath, apiSockets, directory };
+      const options = { ...common, nodeId, socketPath, apiSockets, directory, holdsUpgrade };
       const executor = createDockerExecutor(options);
       onDocker(executor);
       return executor;

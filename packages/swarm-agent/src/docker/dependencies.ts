@@ -35,6 +35,7 @@ export interface DockerDependencies {
   readonly node: TemplateNode;
   /** Whether to remove unused images when the disk is full. */
   readonly pruneImages: boolean;
+  readonly holdsUpgrade?: boolean | undefined;
   readonly oomScoreBase: number | undefined;
   readonly clock: AgentClock;
   readonly logger: AgentLogger;

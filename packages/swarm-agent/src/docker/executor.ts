@@ -213,6 +213,7 @@ function createDependencies(options: DockerExecutorOptions): DockerDependencies 
     taskNetworks: options.networks,
     node,
     pruneImages: options.pruneImages === true,
+    holdsUpgrade: options.holdsUpgrade,
     oomScoreBase: options.oomScoreBase,
     clock,
     logger,

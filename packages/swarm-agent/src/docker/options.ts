@@ -55,6 +55,11 @@ export interface DockerExecutorOptions {
    * mapped to the range above it. Default: 0.
    */
   readonly oomScoreBase?: number | undefined;
+  /**
+   * Whether copies of volumes keep a format that earlier releases can read. Each copy then costs as
+   * much as a list of all its files. Default: false.
+   */
+  readonly holdsUpgrade?: boolean | undefined;
   /** Default: the system clock. */
   readonly clock?: AgentClock;
   /** Default: no logging. */

@@ -22,6 +22,16 @@ export function ignoreCodes(...codes: readonly string[]): (error: unknown) => un
   };
 }
 
+/** The result of a blocking call, or `undefined` if it throws an error with one of these codes. */
+export function unlessCodes<T>(codes: readonly string[], call: () => T): T | undefined {
+  try {
+    return call();
+  } catch (error) {
+    ignoreCodes(...codes)(error);
+    return undefined;
+  }
+}
+
 /** Whether the path exists, without following a final symlink. Rejects on I/O errors. */
 export async function pathExists(path: string): Promise<boolean> {
   return (await lstat(path).catch(ignoreMissing)) !== undefined;

@@ -1,7 +1,8 @@
 import { mkdir, readdir, rename, stat, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { openSubpath, pathOfHandle } from "../../src/docker/subpaths/open-subpath.ts";
+import { openSubpath } from "../../src/docker/subpaths/open-subpath.ts";
+import { pathOfHandle } from "../../src/system/descriptors.ts";
 import { testFolder } from "../support/folder.ts";
 
 async function setup() {

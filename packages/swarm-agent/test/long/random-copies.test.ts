@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { createRandom, type Random } from "@waggle/simkit";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { openCopies } from "../support/copies.ts";
 
 const SEEDS = Number(process.env["COPY_SEEDS"] ?? 3);
@@ -58,14 +58,19 @@ test.for(Array.from({ length: SEEDS }, (_, at) => at + 1))(
   { tags: ["root"], timeout: 240_000 },
   async (seed) => {
     const random = createRandom(seed);
-    const { a, b, root, store, sh, copy, describe, stored, hold } = await openCopies();
+    const { a, b, root, store, sh, copy, describe, stored, hold, restart } = await openCopies();
     const write = () => change(random, random.pick([a, b]));
+    // Fresh files are read again anyway. Old ones are found only by their events.
+    const now = Date.now.bind(Date);
+    const clock = vi.spyOn(Date, "now").mockImplementation(() => now() + (seed % 2) * 5_000);
+    onTestFinished(() => clock.mockRestore());
     await copy();
     let last = describe();
     const holds = new Map<() => Promise<string>, string>();
     for (let round = 0; round < 6; round++) {
-      if (round % 2 === 1) holds.set(hold(`hold${round}`), last);
+      if (round % 2 === 1) holds.set(await hold(`hold${round}`), last);
       for (let count = 0; count < 25; count++) write();
+      if (random.chance(0.15)) restart();
       const cutsAfter = random.pick([Infinity, Infinity, Infinity, 3, 12]);
       let [records, instant, crashes] = [0, undefined as string | undefined, 0];
       const copying = copy({

@@ -1,7 +1,10 @@
+import { closeSync } from "node:fs";
 import { mkdir, realpath, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { CopyBarrier, CopyRequest, UnpackOptions } from "@waggle/swarm-state";
 import { Readable } from "node:stream";
+import { onTestFinished } from "vitest";
+import type { WatchState } from "../../src/docker/copies/change-watch.ts";
 import { HeldCopy } from "../../src/docker/copies/held-copy.ts";
 import { packHeldCopy } from "../../src/docker/copies/pack.ts";
 import { unpackFolder } from "../../src/docker/volumes/tar.ts";
@@ -19,12 +22,16 @@ import { unpackStore } from "../../src/docker/copies/unpack.ts";
 import { run } from "./file-kinds.ts";
 import { testFolder } from "./folder.ts";
 
+// As in the thread that copies, which would else print that `node:ffi` is experimental.
+process.removeAllListeners("warning");
+
 const ignoreProgress = (): void => undefined;
 
 export interface CopyOptions extends Pick<CopyRequest, "origin" | "moment" | "mustPause"> {
   readonly maxPauseMs?: number;
   readonly isThorough?: boolean;
   readonly isTemporary?: boolean;
+  readonly holdsUpgrade?: boolean;
   readonly isRunning?: boolean;
   readonly identity?: string;
   /** Runs when a record leaves the sender. */
@@ -41,6 +48,8 @@ export interface CopyOptions extends Pick<CopyRequest, "origin" | "moment" | "mu
   readonly restored?: readonly string[];
   /** Runs at each step of the store. */
   readonly onStep?: () => void;
+  /** Runs at each step of the sender. */
+  readonly onSenderStep?: () => void;
 }
 
 /** All that a user can see of a folder. */
@@ -56,6 +65,15 @@ export async function openCopies(parent?: string) {
   await Promise.all([mkdir(a), mkdir(b)]);
   const inspect = async (folder = store) =>
     (await CopyStore.open(folder, () => undefined)).inspect();
+
+  const watch: WatchState = { queues: new Int32Array(2) };
+  /** Ends the watch, as a restart of the node does. */
+  const restart = () => {
+    for (const fd of watch.queues) if (fd !== 0) closeSync(fd);
+    watch.queues.fill(0);
+    watch.kept = undefined;
+  };
+  onTestFinished(restart);
 
   async function copy(options: CopyOptions = {}) {
     const {
@@ -80,23 +98,25 @@ export async function openCopies(parent?: string) {
         await options.onBarrier?.(barrier);
       },
     };
-    const { identity = "" } = options;
+    const { identity = "", onSenderStep = ignoreProgress } = options;
     const volumes = Object.entries({ a, b }).map(([name, folder]) => ({
       name,
       folder,
       identity,
       labels: {},
     }));
-    const request = { ...options, volumes, workFolder: join(root, "work"), maxPauseMs, isThorough };
+    const workFolder = join(root, "work");
+    const request = { ...options, volumes, workFolder, watch, maxPauseMs, isThorough };
     async function* watched(base: string): AsyncGenerator<CopyRecord> {
-      for await (const change of streamChanges({ ...request, base }, containers, () => undefined)) {
+      for await (const change of streamChanges({ ...request, base }, containers, onSenderStep)) {
         if (change.type === "blocks") seen.blockBytes += change.data.length;
         if (change.type === "entry") seen.entries++;
         options.onRecord?.(change);
         yield change;
       }
     }
-    const changes = decodeWireRecords(encodeWireRecords(watched((await inspect())?.base ?? "")));
+    const base = (await inspect())?.base ?? "";
+    const changes = decodeWireRecords(encodeWireRecords(watched(base), { isZstd: base === "" }));
     const target = await CopyStore.open(store, () => options.onStep?.());
     return { ...(await target.receive(changes, { ...options, isTemporary, isThorough })), ...seen };
   }
@@ -156,9 +176,9 @@ export async function openCopies(parent?: string) {
    * Holds the store's copy. The returned function unpacks its archives into a new folder, and runs
    * `between` after each of their parts.
    */
-  function hold(id = "hold") {
+  async function hold(id = "hold") {
     const held = new HeldCopy(store, id);
-    held.create();
+    await (await CopyStore.open(store, ignoreProgress)).hold(id);
     return async (between?: () => Promise<unknown>): Promise<string> => {
       const out = join(root, "exported");
       await rm(out, { recursive: true, force: true });
@@ -191,5 +211,7 @@ export async function openCopies(parent?: string) {
     restored,
     hold,
     check,
+    restart,
+    watch,
   };
 }

@@ -1,9 +1,10 @@
 // Records the file operations of this process in a folder, and fails one of them.
 import childProcess from "node:child_process";
 import fs from "node:fs";
-import { syncBuiltinESMExports } from "node:module";
+import { isBuiltin, syncBuiltinESMExports } from "node:module";
 import { relative } from "node:path";
 import { expect } from "vitest";
+import { loadLibc } from "../../src/system/libc.ts";
 import { findUnsynced, type SyncRule } from "./sync-order.ts";
 
 type Call = (...args: unknown[]) => unknown;
@@ -39,6 +40,7 @@ export class FaultyDisk {
     this.#fails = fails;
     this.#interceptFiles();
     this.#interceptPrograms();
+    this.#interceptSystemCalls();
     syncBuiltinESMExports();
     try {
       return await work();
@@ -102,6 +104,15 @@ export class FaultyDisk {
         return {};
       });
     }
+  }
+
+  #interceptSystemCalls(): void {
+    if (process.platform !== "linux" || !isBuiltin("node:ffi")) return;
+    this.#replace(loadLibc().functions, "syncfs", (_real, args) => {
+      const error = this.#record("syncfs", args);
+      if (error !== undefined) throw error;
+      return 0;
+    });
   }
 
   /** Runs calls that are a part of another operation, or that stand for another process. */

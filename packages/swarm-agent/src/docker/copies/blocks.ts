@@ -16,12 +16,16 @@ const HASH_OF_ZEROS = Buffer.alloc(HASH_BYTES);
 HASH_OF_ZEROS.writeBigUInt64LE(hasher.h64Raw(ZEROS));
 /** Shared read buffer, which is safe because a thread reads one file at a time. */
 const buffer = Buffer.allocUnsafe(COPY_STEP_BYTES);
+const BLOCKS = Array.from({ length: COPY_STEP_BYTES / COPY_BLOCK_BYTES }, (_, index) =>
+  buffer.subarray(index * COPY_BLOCK_BYTES, (index + 1) * COPY_BLOCK_BYTES),
+);
+const stepHashes = Buffer.alloc(BLOCKS.length * HASH_BYTES);
+
+type Range = [from: number, to: number];
 
 /** The sender's record of a data file: the content of one file in a copy store. */
 export interface DataFileState {
   readonly file: number;
-  /** The last name that it was sent for. */
-  path?: string;
   /**
    * The block hashes, concatenated, with one character per byte. Blocks beyond them count as zeros,
    * and become holes in the store.
@@ -29,20 +33,40 @@ export interface DataFileState {
   hashes: string;
 }
 
+/** The hashes that other threads have computed for a file that does not change. */
+export interface KnownHashes extends Disposable {
+  /** Those of the `COPY_STEP_BYTES` with this index. */
+  of(step: number): Buffer | undefined;
+}
+
 /**
  * The blocks that differ from `content`, and then the file's size and digest. Updates `content`.
  */
-export function* changedBlocks(path: string, content: DataFileState): Generator<CopyRecord> {
+export function* changedBlocks(
+  path: string,
+  content: DataFileState,
+  share?: (fd: number, size: number) => KnownHashes | undefined,
+): Generator<CopyRecord> {
   const { file } = content;
   const fd = openSync(path, "r");
   try {
     const { size: sizeMax } = fstatSync(fd);
+    using known = share?.(fd, sizeMax);
     const hashes = Buffer.alloc(hashBytesOf(sizeMax), HASH_OF_ZEROS);
     hashes.write(content.hashes, "latin1");
     let size = 0;
     for (let read = COPY_STEP_BYTES; size < sizeMax && read === COPY_STEP_BYTES; size += read) {
-      read = readSync(fd, buffer, 0, Math.min(COPY_STEP_BYTES, sizeMax - size), size);
-      for (const [from, to] of compare(read, hashes.subarray(hashBytesOf(size)))) {
+      const own = hashes.subarray(hashBytesOf(size));
+      const fresh = known?.of(size / COPY_STEP_BYTES);
+      let ranges: Range[];
+      if (fresh === undefined) {
+        read = readSync(fd, buffer, 0, Math.min(COPY_STEP_BYTES, sizeMax - size), size);
+        ranges = compare(hashBuffer(read, stepHashes), own, read);
+      } else {
+        ranges = compare(fresh, own, read);
+        for (const range of ranges) readAgain(fd, size, range, own);
+      }
+      for (const [from, to] of ranges) {
         yield { type: "blocks", file, at: size + from, data: buffer.subarray(from, to) };
       }
       if (read === COPY_STEP_BYTES) yield { type: "busy" };
@@ -52,6 +76,13 @@ export function* changedBlocks(path: string, content: DataFileState): Generator<
   } finally {
     closeSync(fd);
   }
+}
+
+/** Hashes the `COPY_STEP_BYTES` with this index into `target`. False if the file is shorter. */
+export function readStepHashes(fd: number, step: number, target: Buffer): boolean {
+  const read = readSync(fd, buffer, 0, COPY_STEP_BYTES, step * COPY_STEP_BYTES);
+  hashBuffer(read, target);
+  return read === COPY_STEP_BYTES;
 }
 
 /** The hashes of all blocks of a file, as {@link DataFileState} has them. */
@@ -147,18 +178,42 @@ export function blocksIn(size: number): number {
   return Math.ceil(size / COPY_BLOCK_BYTES);
 }
 
-/** The ranges of the buffer whose hashes differ. Updates the hashes. */
-function compare(bytes: number, hashes: Buffer): [number, number][] {
-  buffer.fill(0, bytes, Math.ceil(bytes / COPY_BLOCK_BYTES) * COPY_BLOCK_BYTES);
-  const ranges: [number, number][] = [];
+/** Hashes the first `bytes` of the buffer into `target`, and returns the used part of that. */
+function hashBuffer(bytes: number, target: Buffer): Buffer {
+  buffer.fill(0, bytes, blocksIn(bytes) * COPY_BLOCK_BYTES);
+  const view = new DataView(target.buffer, target.byteOffset, target.length);
+  for (const [index, block] of BLOCKS.entries()) {
+    if (index * COPY_BLOCK_BYTES >= bytes) break;
+    view.setBigUint64(index * HASH_BYTES, hasher.h64Raw(block), true);
+  }
+  return target.subarray(0, hashBytesOf(bytes));
+}
+
+/**
+ * Reads a range of the step at `at` into the buffer. It hashes the blocks again, so that the hashes
+ * are those of the data that are sent, even if a program has written meanwhile.
+ */
+function readAgain(fd: number, at: number, [from, to]: Range, hashes: Buffer): void {
+  buffer.fill(0, from + readSync(fd, buffer, from, to - from, at + from), to);
+  for (const block of BLOCKS.slice(blocksIn(from), blocksIn(to))) {
+    const offset = block.byteOffset - buffer.byteOffset;
+    hashes.writeBigUInt64LE(hasher.h64Raw(block), hashBytesOf(offset));
+  }
+}
+
+/** The ranges of a step with `bytes` whose hashes differ. Updates the `known` hashes. */
+function compare(fresh: Buffer, known: Buffer, bytes: number): Range[] {
+  const ranges: Range[] = [];
   for (let from = 0, at = 0; from < bytes; from += COPY_BLOCK_BYTES, at += HASH_BYTES) {
-    const hash = hasher.h64Raw(buffer.subarray(from, from + COPY_BLOCK_BYTES));
-    if (hash === hashes.readBigUInt64LE(at)) continue;
-    hashes.writeBigUInt64LE(hash, at);
+    const isSame =
+      fresh.readInt32LE(at) === known.readInt32LE(at) &&
+      fresh.readInt32LE(at + 4) === known.readInt32LE(at + 4);
+    if (isSame) continue;
     const [last, to] = [ranges.at(-1), Math.min(from + COPY_BLOCK_BYTES, bytes)];
     if (last?.[1] === from) last[1] = to;
     else ranges.push([from, to]);
   }
+  fresh.copy(known);
   return ranges;
 }
 

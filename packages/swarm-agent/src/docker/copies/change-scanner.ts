@@ -1,54 +1,26 @@
-import { closeSync, constants, copyFileSync, fstatSync } from "node:fs";
+import { closeSync, constants, copyFileSync, fstatSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { TaskAccessError } from "@waggle/swarm-state";
-import { pathOfHandle } from "../subpaths/open-subpath.ts";
-import { changedBlocks, type DataFileState } from "./blocks.ts";
-import { COPY_ENTRIES_MAX, COPY_OPEN_FILES_MAX } from "./limits.ts";
-import { COPY_SPARSE_BYTES_MAX, COPY_STEP_BYTES } from "./limits.ts";
-import { listFolder, readStamp, type EntryStat } from "./listing.ts";
-import { readExtendedAttributes, openEntry } from "./open-entries.ts";
-import type { CopyRecord, CopyEntry } from "./records.ts";
-import type { SentEntry, SentIndex } from "./sent-index.ts";
+import type { Progress } from "@waggle/swarm-state/internal";
+import { pathOfHandle } from "../../system/descriptors.ts";
+import { readAttributes } from "./attributes.ts";
+import { changedBlocks } from "./blocks.ts";
+import { Comparison, type ComparisonSources, pathOnDisk } from "./comparison.ts";
+import type { RescanMode, VolumeDiff } from "./comparison.ts";
+import { HASH_THREADS, type HashHelpers } from "./hash-helpers.ts";
+import { COPY_STEP_BYTES } from "./limits.ts";
+import { openEntry } from "./listing.ts";
+import { type PauseForecast, ReadMeter, weightOf } from "./pause-forecast.ts";
+import type { CopyRecord } from "./records.ts";
+import type { SentContent } from "./sent-index.ts";
+import { type EntryStat, readStamp } from "./stamps.ts";
 
 /**
  * Timestamp granularity: if a file changed this recently, its timestamps may not reveal the next
  * change.
  */
 const COPY_COARSE_TIME_MS = 2_000;
-
-/** An entry that is new, or may have changed. Strings have one character per byte. */
-interface ChangedEntry {
-  /** It begins with the name of the volume. */
-  readonly path: string;
-  /** The folder of the volume. */
-  readonly root: string;
-  readonly stamp: string;
-}
-
-/** A changed entry that still exists, with its parsed metadata. */
-interface OpenEntry extends EntryStat {
-  readonly path: string;
-  readonly stamp: string;
-  readonly fd: number;
-}
-
-/**
- * Which entries to read again although their metadata is unchanged. `unsure`: those whose
- * timestamps may hide a change.
- */
-type RescanMode = "none" | "unsure" | "all";
-
-/** The differences between the volumes and the stored copy. */
-export interface VolumeDiff {
-  readonly changed: readonly ChangedEntry[];
-  readonly removed: readonly string[];
-  /** The inodes of the changed entries. */
-  readonly inodes: ReadonlySet<string>;
-  /** Why the listing is incomplete. */
-  readonly problem: string | undefined;
-  /** When the listing began, by the system's clock. */
-  readonly atMs: number;
-}
+/** A pass empties the queues of events this often, so that they do not overflow. */
+const READ_EVENTS_EVERY_MS = 50;
 
 /** Options of one pass over the changed entries. */
 export interface PassOptions {
@@ -57,166 +29,158 @@ export interface PassOptions {
    * dirty already.
    */
   readonly isSynced: boolean;
-  /**
-   * Large files are cloned where the file system can do that, and added here instead of being read.
-   */
-  readonly clones?: Map<string, DataFileState>;
+  /** Clones large files where the file system can do that. `sendClones` reads them later. */
+  readonly isPaused?: boolean;
+  /** Only for files that do not change meanwhile. */
+  readonly helpers?: HashHelpers | undefined;
+}
+
+/** A changed entry that still exists. */
+interface OpenEntry extends EntryStat {
+  readonly path: string;
+  readonly fd: number;
 }
 
 /** Compares volumes with the stored copy, and produces the records that update the copy store. */
 export class ChangeScanner {
   /** Entries that had vanished when the last pass wanted to read them. */
   missed = 0;
-  readonly #volumes: readonly { readonly name: string; readonly folder: string }[];
-  readonly #index: SentIndex;
+  readonly #sources: ComparisonSources;
   readonly #scratch: string;
-  #listings = 0;
+  readonly #meter = new ReadMeter();
+  readonly #clones = new Map<string, SentContent>();
+  /** What the last comparison has found, and no pass has sent. */
+  #unsent = new Set<string>();
+  #changed: VolumeDiff["changed"] = new Map();
+  #comparisonMs = 0;
+  #eventsReadAtMs = 0;
+  #canClone: boolean | undefined;
 
-  constructor(
-    volumes: readonly { name: string; folder: string }[],
-    index: SentIndex,
-    scratch: string,
-  ) {
-    this.#volumes = volumes;
-    this.#index = index;
+  constructor(sources: ComparisonSources, scratch: string) {
+    this.#sources = sources;
     this.#scratch = scratch;
   }
 
-  /** Lists the volumes, and compares their stamps with the index. It reads no content. */
-  async compare(rescanMode: RescanMode): Promise<VolumeDiff> {
-    const listing = ++this.#listings;
-    const atMs = Date.now();
-    const changed: ChangedEntry[] = [];
-    const inodes = new Set<string>();
-    let count = 0;
-    let problem: string | undefined;
-    for (const { name, folder } of this.#volumes) {
-      const root = Buffer.from(folder).toString("latin1");
-      const visit = (pathInVolume: string, stamp: string): void => {
-        count++;
-        if (count > COPY_ENTRIES_MAX) {
-          throw beyondLimit(`the volumes have more than ${COPY_ENTRIES_MAX} files`);
-        }
-        const path = pathInVolume === "" ? name : `${name}/${pathInVolume}`;
-        const sent = this.#index.entries.get(path);
-        if (sent !== undefined) sent.seen = listing;
-        if (sent?.stamp === stamp && !needsRescan(sent, rescanMode)) return;
-        const facts = readStamp(stamp);
-        refuseHugeSparseFile(path, facts);
-        changed.push({ path, root, stamp });
-        inodes.add(facts.inode);
-      };
-      problem = (await listFolder(folder, visit)) ?? problem;
-    }
-    // An entry that an incomplete listing lacks may still exist.
-    const removed = problem === undefined ? this.#pathsMissingFrom(listing) : [];
-    return { changed, removed, inodes, problem, atMs };
+  get unsent(): ReadonlySet<string> {
+    return this.#unsent;
+  }
+
+  compare(mode: RescanMode, progress: Progress): VolumeDiff {
+    const startMs = performance.now();
+    const difference = new Comparison(this.#sources, mode, this.#unsent, () => {
+      progress();
+      this.#keepUpWithEvents();
+    });
+    this.#unsent = new Set([...difference.changed.keys(), ...difference.removed]);
+    this.#changed = difference.changed;
+    this.#comparisonMs = performance.now() - startMs;
+    return difference;
+  }
+
+  /** How long a pause would take that finds the same as the last comparison. */
+  forecast(): PauseForecast {
+    const sizes = sizesOf(this.#changed).map((size) => (this.#wouldClone(size) ? 0 : size));
+    const listingMs = this.#sources.watch.isActive ? 0 : this.#comparisonMs;
+    return this.#meter.forecast(weightOf(sizes), listingMs, HASH_THREADS);
   }
 
   /**
    * Reads the changed entries, and yields their records. It updates the index, as if the store had
    * got them.
    */
-  async *send(
-    difference: VolumeDiff,
-    { isSynced, clones }: PassOptions,
-  ): AsyncGenerator<CopyRecord> {
+  send(difference: VolumeDiff, options: PassOptions): Generator<CopyRecord> {
+    const weight = weightOf(sizesOf(difference.changed));
+    return this.#meter.measure(this.#send(difference, options), weight);
+  }
+
+  *sendClones(): Generator<CopyRecord> {
+    for (const [clone, content] of this.#clones) yield* this.#read(clone, content);
+  }
+
+  *#send(difference: VolumeDiff, options: PassOptions): Generator<CopyRecord> {
     const { changed, removed, inodes, atMs } = difference;
-    // Hard links share a data file, which is read only once.
-    const readContents = new Set<DataFileState>();
+    const { volumes, index, watch } = this.#sources;
+    /** The data files of inodes with several names, which are read only once. */
+    const linked = new Map<string, number>();
     this.missed = 0;
-    for (let first = 0; first < changed.length; first += COPY_OPEN_FILES_MAX) {
-      const batch = this.#open(changed.slice(first, first + COPY_OPEN_FILES_MAX));
-      try {
-        const attributes = await readExtendedAttributes(batch, join(this.#scratch, "attributes"));
-        for (const opened of batch) {
-          const { path, stamp } = opened;
-          const isFile = opened.entry.kind === "f";
-          const content = isFile ? this.#index.contentOf(path, opened, inodes) : undefined;
-          if (content !== undefined && !readContents.has(content)) {
-            readContents.add(content);
-            yield* this.#readOrClone(opened, content, clones);
-          }
-          yield { type: "entry", path, entry: wholeEntryOf(opened, attributes, content) };
-          const isSure = isSynced && opened.changedAtMs < atMs - COPY_COARSE_TIME_MS;
-          this.#index.entries.set(path, { stamp, isSure, seen: 0 });
-        }
-      } finally {
-        closeAll(batch);
+    for (const [path, stamp] of changed) {
+      const facts = readStamp(stamp);
+      const fd = openEntry(pathOnDisk(volumes, path) ?? "", facts);
+      if (fd === undefined) {
+        this.missed++;
+        continue;
       }
+      try {
+        const { entry, inode } = facts;
+        const attributes = entry.kind === "l" ? undefined : readAttributes(pathOfHandle({ fd }));
+        const device = "bc".includes(entry.kind) ? fstatSync(fd).rdev : undefined;
+        let file = linked.get(inode);
+        if (entry.kind === "f" && file === undefined) {
+          file = yield* this.#readOrClone({ ...facts, path, fd }, inodes, options);
+          if (facts.links > 1) linked.set(inode, file);
+          watch.addFile(inode);
+        }
+        yield { type: "entry", path, entry: { ...entry, device, attributes, file } };
+      } finally {
+        closeSync(fd);
+      }
+      index.set(path, {
+        stamp,
+        isSure: options.isSynced && facts.changedAtMs < atMs - COPY_COARSE_TIME_MS,
+      });
+      this.#unsent.delete(path);
+      this.#keepUpWithEvents();
     }
     for (const path of removed) {
-      this.#index.entries.delete(path);
+      index.set(path);
+      this.#unsent.delete(path);
       yield { type: "entry", path };
     }
   }
 
-  #pathsMissingFrom(listing: number): string[] {
-    const paths: string[] = [];
-    for (const [path, { seen }] of this.#index.entries) if (seen !== listing) paths.push(path);
-    return paths;
-  }
-
-  /**
-   * Opens the entries that still exist, and counts the others as missed. The caller must close
-   * them.
-   */
-  #open(entries: readonly ChangedEntry[]): OpenEntry[] {
-    const opened: OpenEntry[] = [];
-    try {
-      for (const { path, root, stamp } of entries) {
-        const facts = readStamp(stamp);
-        const pathBelowRoot = path.replace(/^[^/]*/, "");
-        const fd = openEntry(root + pathBelowRoot, facts);
-        if (fd === undefined) this.missed++;
-        else opened.push({ ...facts, path, stamp, fd });
-      }
-      return opened;
-    } catch (error) {
-      closeAll(opened);
-      throw error;
-    }
-  }
-
+  /** Returns the number of the data file. */
   *#readOrClone(
     file: OpenEntry,
-    content: DataFileState,
-    clones: PassOptions["clones"],
-  ): Generator<CopyRecord> {
-    const source = pathOfHandle(file);
+    changed: ReadonlySet<string>,
+    { isPaused = false, helpers }: PassOptions,
+  ): Generator<CopyRecord, number> {
+    const { index } = this.#sources;
+    const content = index.contentOf(file.path, file, changed);
     const clone = join(this.#scratch, String(content.file));
-    const wantsClone = clones !== undefined && file.size > COPY_STEP_BYTES;
-    if (wantsClone && tryClone(source, clone)) clones.set(clone, content);
-    else yield* changedBlocks(source, content);
+    if (isPaused && this.#wouldClone(file.size) && tryClone(pathOfHandle(file), clone)) {
+      index.setContent(content);
+      this.#clones.set(clone, content);
+    } else yield* this.#read(pathOfHandle(file), content, helpers);
+    return content.file;
+  }
+
+  *#read(path: string, content: SentContent, helpers?: HashHelpers): Generator<CopyRecord> {
+    for (const record of changedBlocks(path, content, helpers?.share.bind(helpers))) {
+      this.#keepUpWithEvents();
+      yield record;
+    }
+    this.#sources.index.setContent(content);
+  }
+
+  #wouldClone(size: number): boolean {
+    if (size <= COPY_STEP_BYTES) return false;
+    if (this.#canClone === undefined) {
+      const trial = join(this.#scratch, "trial");
+      writeFileSync(trial, "x");
+      this.#canClone = tryClone(trial, `${trial}-clone`);
+    }
+    return this.#canClone;
+  }
+
+  #keepUpWithEvents(): void {
+    if (performance.now() - this.#eventsReadAtMs < READ_EVENTS_EVERY_MS) return;
+    this.#sources.watch.readEvents();
+    this.#eventsReadAtMs = performance.now();
   }
 }
 
-function needsRescan({ isSure }: SentEntry, rescanMode: RescanMode): boolean {
-  return rescanMode === "all" || (rescanMode === "unsure" && !isSure);
-}
-
-function refuseHugeSparseFile(path: string, { size, bytesOnDisk }: EntryStat): void {
-  const isMostlyHoles = size > 20 * bytesOnDisk;
-  if (size > COPY_SPARSE_BYTES_MAX && isMostlyHoles) {
-    throw beyondLimit(
-      `${path} has over ${COPY_SPARSE_BYTES_MAX / 1e9} GB, and consists mostly of holes`,
-    );
-  }
-}
-
-/** Completes an entry with the fields that its stamp lacks. */
-function wholeEntryOf(
-  { entry, fd }: OpenEntry,
-  attributes: ReadonlyMap<number, CopyEntry["attributes"]>,
-  content: DataFileState | undefined,
-): CopyEntry {
-  const isDevice = entry.kind === "b" || entry.kind === "c";
-  const device = isDevice ? fstatSync(fd).rdev : undefined;
-  return { ...entry, device, attributes: attributes.get(fd), file: content?.file };
-}
-
-function closeAll(entries: readonly OpenEntry[]): void {
-  for (const { fd } of entries) closeSync(fd);
+function sizesOf(changed: VolumeDiff["changed"]): IteratorObject<number> {
+  return changed.values().map((stamp) => readStamp(stamp).size);
 }
 
 function tryClone(from: string, to: string): boolean {
@@ -227,8 +191,4 @@ function tryClone(from: string, to: string): boolean {
   } catch {
     return false;
   }
-}
-
-function beyondLimit(reason: string): TaskAccessError {
-  return new TaskAccessError("unimplemented", `${reason}, which is too much for a copy of changes`);
 }

@@ -1,19 +1,25 @@
-import { mkdirSync, readdirSync, renameSync, rmSync, statSync, utimesSync } from "node:fs";
+import { lstatSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
+import { utimesSync } from "node:fs";
 import { join } from "node:path";
 import { type CopyResult, type StoredCopy, TaskAccessError } from "@waggle/swarm-state";
 import type { Progress } from "@waggle/swarm-state/internal";
 import { isSystemError, systemCodeOf, textOf } from "../../errors.ts";
 import { pathExistsSync, syncEntries } from "../../system/files.ts";
-import { syncFileSystem } from "../../system/sync.ts";
 import { digestOf, readBlockHashes } from "./blocks.ts";
 import { type WriteRecord, writeInto } from "./file-writer.ts";
 import { HeldCopy } from "./held-copy.ts";
 import { IncomingCopy, type ReceiveOptions } from "./incoming.ts";
-import { listFolder, readStamp } from "./listing.ts";
-import { type FileRecord, Manifest, readSummary, type CopySummary } from "./manifest.ts";
+import { DamagedDatabaseError } from "./database.ts";
+import { type FileRecord, type Manifest, readSummary, type CopySummary } from "./manifest.ts";
+import { readManifestRecords } from "./manifest.ts";
 import { type CopyStatus, readCopyStatus, writeCopyStatus } from "./copy-status.ts";
 import { prunePoints } from "./points/prune.ts";
 import { type CopyRecord, readRecords } from "./records.ts";
+import { StoreIndex } from "./store-index.ts";
+import { flushFileSystem } from "./sync.ts";
+
+/** Each inspection lists a store with at most this many data files. */
+const STORE_LISTED_FILES_MAX = 500;
 
 /** The result of receiving a copy. `afterMs` is the time from the request to the snapshot. */
 export type ReceiveResult = Omit<CopyResult, "ageMs"> & {
@@ -32,7 +38,8 @@ export interface InspectedCopy extends StoredCopy {
  * A copy store: a folder with one complete copy of a set of volumes. It never uses a path sent by
  * another node.
  *
- * - `manifest` lists names and attributes. `data/` holds the file contents, as numbered data files.
+ * - `manifest` lists names and attributes: all, or those that the last copy has changed. `index` is
+ *   a database with all. `data/` holds the file contents, as numbered data files.
  * - `incoming/` receives the next manifest, new data files in `data/`, and a `journal` of writes to
  *   existing ones.
  * - Renaming it to `complete/` commits the copy. Every operation first applies that folder, also
@@ -66,20 +73,40 @@ export class CopyStore {
     const store = new CopyStore(folder, progress);
     const summary = await readSummary(store.#path("manifest"));
     if (summary === undefined) return;
-    const manifest = await store.manifest(summary.id);
-    const content = manifest.files.get(file);
-    if (content !== undefined) await store.verifyContent(summary.id, manifest, content);
+    const content = (await store.manifest(summary.id)).files.get(file);
+    if (content !== undefined) await store.verifyContent(summary.id, content);
   }
 
-  /** `undefined` if the store has no copy. */
-  async inspect(): Promise<InspectedCopy | undefined> {
+  /**
+   * `undefined` if the store has no copy. It lists the data files of a large store only if some
+   * were added or deleted by hand, or with `looksAtFiles`. The scrub finds other damage.
+   */
+  async inspect({ looksAtFiles = false }: { looksAtFiles?: boolean } = {}): Promise<
+    InspectedCopy | undefined
+  > {
     const summary = await readSummary(this.#path("manifest"));
     if (summary === undefined) return undefined;
     const note = await readCopyStatus(this.folder, summary.id);
-    const damage = note?.damage ?? (await this.#findDamage(summary, note));
+    const damage = note?.damage ?? this.#findDamage(summary, note, looksAtFiles);
     const canBeChanged = note === undefined && damage === undefined;
     const base = canBeChanged ? summary.id : "";
     return { names: summary.volumes.map(({ name }) => name), base, damage, summary, note };
+  }
+
+  /** Keeps the current copy readable; see {@link HeldCopy}. Resolves to the time of that copy. */
+  async hold(holdId: string): Promise<number | undefined> {
+    const summary = await readSummary(this.#path("manifest"));
+    if (summary === undefined) throw new TaskAccessError("not-found", "it has no copy");
+    const status = await readCopyStatus(this.folder, summary.id);
+    if (status?.damage !== undefined) {
+      const message = `the standby copy is damaged: ${status.damage}`;
+      throw new TaskAccessError("unavailable", message, { reason: "damaged" });
+    }
+    if (status !== undefined) {
+      throw new TaskAccessError("unavailable", "the standby copy has been unpacked");
+    }
+    await new HeldCopy(this.folder, holdId).create(summary, await this.manifest(summary.id));
+    return summary.atMs;
   }
 
   /** Applies all changes, or none. */
@@ -87,14 +114,12 @@ export class CopyStore {
     changes: AsyncIterable<CopyRecord>,
     options: ReceiveOptions,
   ): Promise<ReceiveResult> {
-    const incoming = new IncomingCopy(this, options, this.#progress);
-    const { summary, end } = await incoming.write(changes).catch((error: unknown) => {
-      this.#remove("incoming");
-      throw error;
-    });
-    await syncFileSystem(this.folder);
+    const { summary, end } = await this.#writeIncoming(changes, options);
+    flushFileSystem(this.folder);
     renameSync(this.#path("incoming"), this.#path("complete"));
     await this.#apply();
+    const status = await readCopyStatus(this.folder, summary.id);
+    if (status?.damage !== undefined) throw this.#damagedError(status.damage);
     if (options.isThorough) await this.verify(summary);
     const thinningError = await this.#prune(summary, options);
     const { bytes, volumes } = summary;
@@ -106,22 +131,42 @@ export class CopyStore {
    * @throws TaskAccessError `unavailable` if one differs: the next copy then sends everything.
    */
   async verify({ id }: CopySummary): Promise<void> {
-    const manifest = await this.manifest(id);
-    for (const content of manifest.files.values()) await this.verifyContent(id, manifest, content);
+    const { files } = await this.manifest(id);
+    for (const content of files.values()) await this.verifyContent(id, content);
   }
 
   /** As {@link verify}, for one data file of the copy `id`. */
-  async verifyContent(id: string, manifest: Manifest, content: FileRecord): Promise<void> {
+  async verifyContent(id: string, content: FileRecord): Promise<void> {
     if (this.#hasIntact(content)) return;
-    await this.#fail(id, `${manifest.nameOf(content.file)} differs from the original`);
+    const name = (await this.manifest(id)).nameOf(content.file);
+    await this.#fail(id, `${name} differs from the original`);
   }
 
   /** @throws TaskAccessError `unavailable` if it is malformed, or the error of the disk. */
   manifest(id: string): Promise<Manifest> {
-    return Manifest.read(this.#path("manifest")).catch((error: unknown) => {
-      if (isSystemError(error)) throw error;
-      return this.#fail(id, textOf(error));
-    });
+    return StoreIndex.readAll(this.folder).catch((error: unknown) => this.#failToRead(id, error));
+  }
+
+  /** As {@link manifest}, for a look at some entries or data files. */
+  openIndex(summary: CopySummary): Promise<StoreIndex> {
+    return StoreIndex.open(this.folder, summary, this.#progress).catch((error: unknown) =>
+      this.#failToRead(summary.id, error),
+    );
+  }
+
+  async #writeIncoming(
+    changes: AsyncIterable<CopyRecord>,
+    options: ReceiveOptions,
+  ): ReturnType<IncomingCopy["write"]> {
+    try {
+      using incoming = new IncomingCopy(this, options, this.#progress);
+      return await incoming.write(changes);
+    } catch (error) {
+      this.#remove("incoming");
+      const last = error instanceof DamagedDatabaseError ? await this.inspect() : undefined;
+      if (last !== undefined) await this.#failToRead(last.summary.id, error);
+      throw error;
+    }
   }
 
   /**
@@ -159,19 +204,20 @@ export class CopyStore {
     // folder has failed.
     await syncEntries(this.folder);
     if (pathExistsSync(this.#path("complete/manifest"))) {
-      await this.#applyContents();
-      await this.#applyManifest();
+      const summary = await readSummary(this.#path("complete/manifest"));
+      if (summary === undefined) throw new Error("the list of its files is incomplete");
+      await this.#applyContents(summary);
+      await this.#applyManifest(summary);
     }
     this.#remove("complete");
   }
 
   /** Applies the committed data files and journal. Safe to repeat after a crash. */
-  async #applyContents(): Promise<void> {
+  async #applyContents(summary: CopySummary): Promise<void> {
     mkdirSync(this.#path("data"), { recursive: true });
-    const { files } = await Manifest.read(this.#path("complete/manifest"));
     const journal = this.#path("complete/journal");
     const replaced = readdirSync(this.#path("complete/data"));
-    const deleted = readdirSync(this.#path("data")).filter((name) => !files.has(Number(name)));
+    const deleted = await this.#unusedFiles(summary);
     for (const hold of HeldCopy.listIn(this.folder)) {
       await hold.preserve(
         { journal, lostFiles: [...replaced, ...deleted].map(Number) },
@@ -184,21 +230,36 @@ export class CopyStore {
     }
     // New data files replace existing ones by a rename, so the files of an unpacked copy are never
     // written to.
-    for (const name of replaced) {
+    for (const name of new Set(replaced).difference(new Set(deleted))) {
       renameSync(this.#path(`complete/data/${name}`), this.#path(`data/${name}`));
     }
-    for (const name of readdirSync(this.#path("data"))) {
-      if (!files.has(Number(name))) this.#remove(`data/${name}`);
+    for (const name of deleted) this.#remove(`data/${name}`);
+  }
+
+  /** The names of the old and new data files that the committed copy does not use. */
+  async #unusedFiles(summary: CopySummary): Promise<string[]> {
+    const folders = summary.isPartial === true ? ["complete/data"] : ["complete/data", "data"];
+    const unused = new Set(folders.flatMap((folder) => readdirSync(this.#path(folder))));
+    for await (const change of readManifestRecords(this.#path("complete/manifest"), summary)) {
+      if (change.type === "file") unused.delete(change.file.toFixed());
+      if (change.type === "unused") unused.add(change.file.toFixed());
     }
+    return [...unused];
   }
 
   /** Installs the new manifest, once all data files are durable. */
-  async #applyManifest(): Promise<void> {
+  async #applyManifest({ id }: CopySummary): Promise<void> {
+    const manifest = this.#path("complete/manifest");
+    await StoreIndex.apply(this.folder, manifest, this.#progress).catch(async (error: unknown) => {
+      if (!(error instanceof DamagedDatabaseError)) throw error;
+      // The copy is committed, so only a full one can replace it.
+      await writeCopyStatus(this.folder, { id, damage: textOf(error) });
+    });
     // The manifest gets a later time than all data files. So a data file with a later time was
     // changed manually.
-    utimesSync(this.#path("complete/manifest"), new Date(), new Date(Date.now() + 1));
-    await syncFileSystem(this.folder);
-    renameSync(this.#path("complete/manifest"), this.#path("manifest"));
+    utimesSync(manifest, new Date(), new Date(Date.now() + 1));
+    flushFileSystem(this.folder);
+    renameSync(manifest, this.#path("manifest"));
     await syncEntries(this.folder);
   }
 
@@ -206,30 +267,42 @@ export class CopyStore {
    * Checks for damage using metadata only. Unpacking sets the data files' timestamps, so they are
    * meaningless afterwards.
    */
-  async #findDamage(
+  #findDamage(
     { files, bytes }: CopySummary,
     note: CopyStatus | undefined,
-  ): Promise<string | undefined> {
+    looksAtFiles: boolean,
+  ): string | undefined {
     const { mtimeMs } = statSync(this.#path("manifest"));
+    const folder = statSync(this.#path("data"), { throwIfNoEntry: false });
+    const isUntouched = folder !== undefined && folder.mtimeMs < mtimeMs;
+    if (isUntouched && !looksAtFiles && files > STORE_LISTED_FILES_MAX) return undefined;
     const found = { files: 0, bytes: 0, isNewer: false };
-    const problem = await listFolder(this.#path("data"), (path, stamp) => {
-      if (path === "") return;
-      const { size, entry } = readStamp(stamp);
+    for (const name of folder === undefined ? [] : readdirSync(this.#path("data"))) {
+      const stats = lstatSync(this.#path(`data/${name}`));
       found.files++;
-      found.bytes += size;
-      found.isNewer ||= note === undefined && Number(entry.mtime) * 1_000 > mtimeMs;
-    });
-    if (problem !== undefined && pathExistsSync(this.#path("data"))) {
-      return `its files cannot be listed: ${problem}`;
+      found.bytes += stats.size;
+      found.isNewer ||= note === undefined && stats.mtimeMs > mtimeMs;
     }
     const isSame = found.files === files && found.bytes === bytes && !found.isNewer;
     return isSame ? undefined : "its files were changed or deleted";
   }
 
+  /** Records the damage, unless the disk has only failed this time. */
+  #failToRead(id: string, error: unknown): Promise<never> {
+    // This throws if the job was interrupted.
+    this.#progress();
+    if (isSystemError(error)) throw error;
+    return this.#fail(id, textOf(error));
+  }
+
   async #fail(id: string, damage: string): Promise<never> {
     await writeCopyStatus(this.folder, { ...(await readCopyStatus(this.folder, id)), id, damage });
+    throw this.#damagedError(damage);
+  }
+
+  #damagedError(damage: string): TaskAccessError {
     const message = `the copy in ${this.folder} is damaged: ${damage}`;
-    throw new TaskAccessError("unavailable", message, { reason: "damaged" });
+    return new TaskAccessError("unavailable", message, { reason: "damaged" });
   }
 
   #remove(name: string): void {

@@ -1,7 +1,9 @@
 import { rename } from "node:fs/promises";
+import { isBuiltin } from "node:module";
 import { PassThrough, type Writable } from "node:stream";
 import { TaskAccessError } from "@waggle/swarm-state";
 import type {
+  ChangesRequest,
   CopyRequest,
   CopyResult,
   CopyStage,
@@ -21,9 +23,7 @@ import {
 } from "@waggle/swarm-state/internal";
 import { logFailure } from "../../base/log-failure.ts";
 import { isExecutorError, textOf } from "../../errors.ts";
-import { PROGRAM_TIMEOUT_MS } from "../../limits.ts";
 import { withPeriodicGc } from "../../system/periodic-gc.ts";
-import { ProgramError, runProgram } from "../../system/run-program.ts";
 import { listVolumes } from "../engine/volumes.ts";
 import { STORE_LABEL } from "../labels.ts";
 import { VOLUME_STAGE_KEPT_MS } from "../limits.ts";
@@ -33,6 +33,7 @@ import type { FolderVolumes } from "../volumes/folder-volumes.ts";
 import { setAside } from "../volumes/swap.ts";
 import { DeltaChain } from "./points/delta-chain.ts";
 import { isOlder, openSource } from "./source.ts";
+import { SourceWatches } from "./source-watches.ts";
 import { StoreHolds } from "./store-holds.ts";
 import { StoreLocks, type StoreUse } from "./store-locks.ts";
 import { folderOf, StoreVolumes } from "./store-volumes.ts";
@@ -48,30 +49,40 @@ export class EngineCopies {
   readonly #locks = new StoreLocks();
   readonly #barriers = new CopyBarriers();
   readonly #holds: StoreHolds;
+  readonly #watches: SourceWatches;
   #isUsable = false;
 
   constructor(deps: DockerDependencies, folders: FolderVolumes) {
     this.#deps = deps;
     this.#folders = folders;
+    this.#watches = new SourceWatches(deps.logger);
     this.#volumes = new StoreVolumes(deps.engine);
     this.#holds = new StoreHolds({ ...deps, folders, volumes: this.#volumes, locks: this.#locks });
   }
 
   /** Returns the copy operations. Aborting `signal` cancels all of them. */
   access(signal: AbortSignal): VolumeCopies {
+    const { holdsUpgrade } = this.#deps;
     return {
       inspect: (storeId) => this.#inspect(storeId, signal),
       changes: (request) => this.#changes(request, signal),
       advance: (request) => this.#barriers.advance(request, signal),
       receive: (request, input, progress) =>
         this.#fillStore(request, signal, (folder, lockSignal) =>
-          runInThread("receive", { ...request, folder }, { signal: lockSignal, progress, input }),
+          runInThread(
+            "receive",
+            { ...request, folder, holdsUpgrade },
+            { signal: lockSignal, progress, input },
+          ),
         ),
       copyHere: (request, progress) =>
         this.#fillStore(request, signal, async (folder, lockSignal, askedAtNs) => {
           const { source, containers } = await this.#openSource(request, lockSignal);
-          const job = { ...request, ...source, folder, askedAtNs };
-          return runInThread("copyHere", job, { signal: lockSignal, progress, containers });
+          const job = { ...request, ...source, folder, askedAtNs, holdsUpgrade };
+          const { result } = await this.#watches.withWatch(request, lockSignal, (watch, signal) =>
+            runInThread("copyHere", { ...job, watch }, { signal, progress, containers }),
+          );
+          return result;
         }),
       unpack: (storeId, stages, progress, options) =>
         this.#unpack(storeId, { ...options, stages }, progress, signal),
@@ -253,16 +264,17 @@ export class EngineCopies {
     });
   }
 
-  async *#changes(
-    request: CopyRequest & { readonly base: string },
-    signal: AbortSignal,
-  ): AsyncGenerator<Uint8Array> {
+  async *#changes(request: ChangesRequest, signal: AbortSignal): AsyncGenerator<Uint8Array> {
     const askedAtNs = process.hrtime.bigint();
     await this.#requireUsable().catch(rethrow);
     const { source, containers } = await this.#openSource(request, signal).catch(rethrow);
     const job = { ...request, ...source, askedAtNs };
     yield* outputOf((output) =>
-      runInThread("send", job, { signal, containers, output }).catch(rethrow),
+      this.#watches
+        .withWatch(request, signal, (watch, lockSignal) =>
+          runInThread("send", { ...job, watch }, { signal: lockSignal, containers, output }),
+        )
+        .catch(rethrow),
     );
   }
 
@@ -270,16 +282,10 @@ export class EngineCopies {
     return openSource(this.#deps, request, (at) => this.#barriers.wait(request, at, signal));
   }
 
-  /**
-   * Checks that this node can copy volumes, which needs the GNU tools. Another cp may truncate a
-   * file instead of setting its attributes.
-   */
   async #requireUsable(): Promise<void> {
     if (this.#isUsable) return;
     let obstacle = await this.#folders.obstacle();
-    for (const program of ["cp", "find"]) {
-      if (!(await isGnuProgram(program))) obstacle ??= `it has no GNU ${program}`;
-    }
+    if (!isBuiltin("node:ffi")) obstacle ??= "its Node.js lacks node:ffi. Install 26.9 or later";
     if (obstacle !== undefined) {
       throw new TaskAccessError("unimplemented", `cannot copy changes, because ${obstacle}`, {
         reason: "cannot-copy-changes",
@@ -289,18 +295,10 @@ export class EngineCopies {
   }
 }
 
-async function isGnuProgram(program: string): Promise<boolean> {
-  try {
-    const version = await runProgram(program, ["--version"], { timeoutMs: PROGRAM_TIMEOUT_MS });
-    return version.includes("(GNU ");
-  } catch (error) {
-    if (error instanceof ProgramError) return false;
-    throw error;
-  }
-}
-
 /** Yields the output of `write`, and then throws its error, if any. */
-async function* outputOf(write: (output: Writable) => Promise<void>): AsyncGenerator<Uint8Array> {
+async function* outputOf(
+  write: (output: Writable) => Promise<unknown>,
+): AsyncGenerator<Uint8Array> {
   const output = new PassThrough();
   write(output).then(
     () => output.end(),

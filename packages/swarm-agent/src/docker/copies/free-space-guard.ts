@@ -16,7 +16,7 @@ const BYTES_PER_INODE = 4_096;
 export interface FreeSpaceGuardOptions {
   readonly isTemporary: boolean;
   /** Runs whenever the free space is checked. */
-  readonly afterStep?: () => Promise<void>;
+  readonly afterStep?: () => void;
   /** Tries to free this many bytes. Resolves to false if nothing more can be freed. */
   readonly reclaimSpace?: (bytes: number) => Promise<boolean>;
 }
@@ -33,7 +33,7 @@ export function createFreeSpaceGuard(
   return async (bytes) => {
     bytesUntilCheck -= bytes;
     while (bytesUntilCheck < 0) {
-      await afterStep?.();
+      afterStep?.();
       const disk = await readDiskSpace(folder);
       const reserve = reserveOf(disk, isTemporary);
       bytesUntilCheck = Math.min(COPY_SYNC_BYTES, usableBytesOf(disk, reserve) - bytes);

@@ -1,4 +1,5 @@
-import { closeSync, constants, linkSync, openSync, readSync, statSync } from "node:fs";
+import { closeSync, constants, linkSync, mkdirSync, openSync, readSync } from "node:fs";
+import { renameSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Progress } from "@waggle/swarm-state/internal";
 import { systemCodeOf } from "../../errors.ts";
@@ -8,8 +9,8 @@ import { type WriteRecord, writeInto } from "./file-writer.ts";
 import { createFreeSpaceGuard, isDiskFull } from "./free-space-guard.ts";
 import { HoldFolder } from "./hold-folder.ts";
 import { COPY_BLOCK_BYTES } from "./limits.ts";
-import { type FileRecord, Manifest } from "./manifest.ts";
-import { isDamage, readRecords } from "./records.ts";
+import { type CopySummary, type FileRecord, Manifest } from "./manifest.ts";
+import { isDamage, readRecords, writeRecords } from "./records.ts";
 
 /** What a committed copy is about to do to the data files of its store. */
 export interface PendingChanges {
@@ -23,7 +24,7 @@ export interface PendingChanges {
  * A copy that stays readable while later copies arrive in its store. It is copy-on-write, so it
  * takes only the space of what has changed since. Its folder `holds/ID` has:
  *
- * - `manifest`, a hard link to the manifest of that copy. The hold ends when this is deleted.
+ * - `manifest`, the complete manifest of that copy. The hold ends when this is deleted.
  * - `blocks/N`, the overwritten blocks of a data file at their offsets, and `marks/N`, one byte for
  *   each block, which is 1 if the block is there.
  * - `data/N`, a hard link to a data file that was replaced or deleted.
@@ -36,6 +37,15 @@ export class HeldCopy extends HoldFolder {
     return HoldFolder.idsIn(storeFolder).map((id) => new HeldCopy(storeFolder, id));
   }
 
+  /** Holds the store's current copy. The caller has the store's lock. */
+  async create(summary: CopySummary, manifest: Manifest): Promise<void> {
+    for (const name of ["data", "blocks", "marks"]) {
+      mkdirSync(this.path(name), { recursive: true, mode: 0o700 });
+    }
+    await writeRecords(this.path("next"), manifest.withSummary(summary));
+    renameSync(this.path("next"), this.manifestPath);
+  }
+
   /**
    * Saves what these changes would destroy. If the disk fails or is short of space, it ends the
    * hold, because the standby matters more. Safe to repeat.
@@ -43,6 +53,7 @@ export class HeldCopy extends HoldFolder {
   async preserve(changes: PendingChanges, progress: Progress): Promise<void> {
     const reserveSpace = createFreeSpaceGuard(this.storeFolder, { isTemporary: false });
     try {
+      if (changes.lostFiles.length === 0 && statSync(changes.journal).size === 0) return;
       const { files } = await Manifest.read(this.manifestPath);
       for await (const write of readRecords<WriteRecord>(changes.journal)) {
         const content = files.get(write.file);

@@ -1,4 +1,4 @@
-import { linkSync, mkdirSync, readdirSync, rmSync } from "node:fs";
+import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathExistsSync } from "../../system/files.ts";
 
@@ -34,14 +34,6 @@ export class HoldFolder {
 
   get isHeld(): boolean {
     return pathExistsSync(this.manifestPath);
-  }
-
-  /** Holds the store's current copy. The caller has the store's lock. */
-  create(): void {
-    for (const name of ["data", "blocks", "marks"]) {
-      mkdirSync(this.path(name), { recursive: true, mode: 0o700 });
-    }
-    linkSync(join(this.storeFolder, "manifest"), this.manifestPath);
   }
 
   drop(): void {

@@ -4,22 +4,30 @@ import { TaskAccessError } from "@waggle/swarm-state";
 import type { CopiedVolume, CopyRequest, StoredCopy } from "@waggle/swarm-state";
 import type { Progress } from "@waggle/swarm-state/internal";
 import { ignoreCodes } from "../../system/files.ts";
-import { syncFileSystem } from "../../system/sync.ts";
 import { type WriteRecord, writeInto } from "./file-writer.ts";
 import { HeldCopy } from "./held-copy.ts";
-import { COPY_BLOCK_BYTES, COPY_ENTRIES_MAX } from "./limits.ts";
-import { Manifest, type CopySummary } from "./manifest.ts";
+import { COPY_BLOCK_BYTES } from "./limits.ts";
+import type { Manifest, CopySummary } from "./manifest.ts";
+import { ManifestUpdate, type UpdatedManifest } from "./manifest-update.ts";
 import { DeltaChain } from "./points/delta-chain.ts";
 import { writeDelta } from "./points/delta.ts";
 import { nextStoreMs } from "./points/retention.ts";
 import { deltaOfChanges, deltaOfWholeCopy, OverwrittenBlocks } from "./points/build-delta.ts";
 import { type CopyRecord, type CopyHeader, writeRecords } from "./records.ts";
 import { isDiskFull, createFreeSpaceGuard } from "./free-space-guard.ts";
+import type { StoreIndex } from "./store-index.ts";
+import { flushFileSystem } from "./sync.ts";
 
 /** The disk space that a file uses in addition to its content. */
 const EMPTY_FILE_BYTES = COPY_BLOCK_BYTES / 2;
 
-export type ReceiveOptions = Omit<CopyRequest, "storeId" | "names" | "maxPauseMs">;
+/** The index and its journal take at most this many times the space of a manifest. */
+const INDEX_SIZE_FACTOR = 3;
+
+export interface ReceiveOptions extends Omit<CopyRequest, "storeId" | "names" | "maxPauseMs"> {
+  /** Whether to write a complete manifest, which earlier releases can read. */
+  readonly holdsUpgrade?: boolean | undefined;
+}
 
 type End = Extract<CopyRecord, { type: "end" }>;
 
@@ -28,26 +36,27 @@ interface Receiver {
   readonly folder: string;
   inspect(): Promise<(StoredCopy & { readonly summary: CopySummary }) | undefined>;
   manifest(id: string): Promise<Manifest>;
+  openIndex(summary: CopySummary): Promise<StoreIndex>;
 }
 
 /** The state of an incoming copy after its header has arrived. */
 interface IncomingState {
   readonly head: CopyHeader;
-  readonly manifest: Manifest;
+  readonly update: ManifestUpdate;
   /**
-   * The data files that already exist in the store. Writes to them are journalled, so that the
-   * previous copy stays intact.
+   * The index of the base. Writes to its data files are journalled, so that the previous copy stays
+   * intact.
    */
-  readonly existingFiles: ReadonlySet<number>;
-  /** The previous copy, if it becomes a recovery point. */
-  readonly last: { readonly summary: CopySummary; readonly manifest: Manifest } | undefined;
+  readonly index: StoreIndex | undefined;
+  /** The previous copy, if it becomes a recovery point. A full copy needs its whole manifest. */
+  readonly last: { readonly summary: CopySummary; readonly manifest?: Manifest } | undefined;
 }
 
 /**
  * Receives a copy into the store's `incoming/` folder. Leaves the current copy unchanged, and
  * reserves the disk space to apply the new one.
  */
-export class IncomingCopy {
+export class IncomingCopy implements Disposable {
   readonly #store: Receiver;
   readonly #options: ReceiveOptions;
   readonly #progress: Progress;
@@ -64,7 +73,7 @@ export class IncomingCopy {
     this.#chain = new DeltaChain(store.folder);
     this.#reserveSpace = createFreeSpaceGuard(store.folder, {
       isTemporary: options.isTemporary,
-      afterStep: () => syncFileSystem(store.folder),
+      afterStep: () => flushFileSystem(store.folder),
       reclaimSpace: async (bytes) =>
         HeldCopy.dropAll(store.folder) || this.#chain.reclaimSpace(bytes),
     });
@@ -82,16 +91,24 @@ export class IncomingCopy {
       throw new TaskAccessError("failed", "the files changed during a copy without a pause");
     }
 
-    const { head, manifest, last } = state;
+    const { update, last } = state;
     const atMs = nowMs + end.afterMs;
     const storeMs = keepMs === undefined ? undefined : nextStoreMs(last?.summary, atMs, keepMs);
     const point = { atMs, storeMs, name, origin, moment };
-    const summary = { ...manifest.summarize(head, end.isWhole), ...point };
-    await writeRecords(this.#path("manifest"), manifest.records(summary), this.#reserveSpace);
+    const updated = update.finish(end, this.#options);
+    const summary = { ...updated.summary, ...point };
+    for (const records of [[summary], updated.records]) {
+      await writeRecords(this.#path("manifest"), records, this.#reserveSpace);
+    }
     // Applying the journal may grow the data files by up to its size.
-    await this.#reserveSpace(statSync(this.#path("journal")).size);
-    await this.#saveLastCopy(state);
+    const sizeOf = (file: string): number => statSync(this.#path(file)).size;
+    await this.#reserveSpace(sizeOf("journal") + INDEX_SIZE_FACTOR * sizeOf("manifest"));
+    await this.#saveLastCopy(state, updated);
     return { summary, end };
+  }
+
+  [Symbol.dispose](): void {
+    this.#state?.index?.[Symbol.dispose]();
   }
 
   /** Writes new data files directly, and yields the writes to existing ones for the journal. */
@@ -100,10 +117,10 @@ export class IncomingCopy {
       this.#progress();
       this.#end = change.type === "end" ? change : undefined;
       if (change.type === "head") this.#state ??= await this.#begin(change);
-      if (this.#state !== undefined) addToManifest(this.#state.manifest, change);
+      this.#state?.update.add(change);
       if (change.type !== "blocks" && change.type !== "file") continue;
       await this.#reserveSpace(change.type === "file" ? EMPTY_FILE_BYTES : change.data.length);
-      if (this.#state?.existingFiles.has(change.file) === true) {
+      if (this.#state?.index?.file(change.file) !== undefined) {
         if (this.#state.last !== undefined) this.#overwritten.add(change);
         yield change;
       } else writeInto(this.#path("data"), change);
@@ -118,31 +135,29 @@ export class IncomingCopy {
     if (head.base !== "" && head.base !== stored?.base) {
       throw new TaskAccessError("unavailable", "the store has changed since this copy began");
     }
-    const manifest = head.base === "" ? new Manifest() : await this.#store.manifest(head.base);
-    const state = {
-      head,
-      manifest,
-      existingFiles: new Set(manifest.files.keys()),
-      last: undefined,
-    };
+    const base =
+      stored === undefined || head.base === ""
+        ? undefined
+        : { summary: stored.summary, index: await this.#store.openIndex(stored.summary) };
+    const update = new ManifestUpdate(head, base);
+    const state = { head, update, index: base?.index, last: undefined };
     if (keepMs === undefined || stored === undefined) return state;
-    const lastManifest =
-      head.base === ""
-        ? await this.#store.manifest(stored.summary.id).catch(ignoreDamaged)
-        : manifest.clone();
     // Absent in data from before 0.12.0; see the fixture `volumes-8d65ee9.tgz`.
     const { atMs = statSync(join(this.#store.folder, "manifest")).mtimeMs } = stored.summary;
-    const summary = { ...stored.summary, atMs };
-    return { ...state, last: lastManifest && { summary, manifest: lastManifest } };
+    const summary = { ...stored.summary, atMs, isPartial: undefined };
+    if (base !== undefined) return { ...state, last: { summary } };
+    const manifest = await this.#store.manifest(summary.id).catch(ignoreDamaged);
+    return { ...state, last: manifest && { summary, manifest } };
   }
 
   /**
    * Writes the reverse delta that rebuilds the previous copy. If disk space is short, all recovery
    * points are dropped, because a fresh copy matters more.
    */
-  async #saveLastCopy({ head, manifest: later, last }: IncomingState): Promise<void> {
+  async #saveLastCopy({ head, last }: IncomingState, updated: UpdatedManifest): Promise<void> {
     if (last === undefined) return;
-    const { summary, manifest: earlier } = last;
+    const { summary, manifest: earlier = updated.earlier } = last;
+    const { later } = updated;
     const folder = join(this.#store.folder, "data");
     const replacement = { summary, earlier, later, folder, progress: this.#progress };
     const found = { damage: false };
@@ -173,13 +188,6 @@ export class IncomingCopy {
 /** Ignores a malformed manifest, which cannot become a recovery point. */
 function ignoreDamaged(error: unknown): undefined {
   if (!(error instanceof TaskAccessError && error.reason === "damaged")) throw error;
-}
-
-/** @throws Error if the manifest grows beyond what a sender of ours can have. */
-function addToManifest(manifest: Manifest, change: CopyRecord): void {
-  manifest.apply(change);
-  // Removals come last, so the manifest may have the entries of two copies for a while.
-  if (manifest.entries.size > 2 * COPY_ENTRIES_MAX) throw new Error("the copy has too many files");
 }
 
 /**

@@ -11,10 +11,10 @@ export const COPY_STEP_BYTES: number = 1024 * 1024;
 export const COPY_RECORD_BYTES_MAX: number = 8 * 1024 * 1024;
 
 /**
- * Files, folders and links in the volumes of one copy. While it runs, each takes about 600 bytes of
- * memory on both nodes.
+ * Files, folders and links in the volumes of one copy. In a full copy, each takes about 600 bytes
+ * of memory on both nodes.
  */
-export const COPY_ENTRIES_MAX = 500_000;
+export const COPY_ENTRIES_MAX = 600_000;
 
 /** The heap of the thread that copies. */
 export const COPY_HEAP_MB_MAX = 1_024;
@@ -25,11 +25,8 @@ export const COPY_HEAP_MB_MAX = 1_024;
  */
 export const COPY_SPARSE_BYTES_MAX = 16_000_000_000;
 
-/** Files that are open at the same time. */
-export const COPY_OPEN_FILES_MAX = 1_000;
-
 /** Passes before the pause. */
-export const COPY_PASSES_MAX = 3;
+export const COPY_PASSES_MAX = 5;
 
 /** Keepalive interval of a sender that finds no changes. */
 export const COPY_KEEPALIVE_MS = 1_000;

@@ -1,78 +1,78 @@
-import { spawn } from "node:child_process";
-import { VOLUME_TAR_OUTPUT_MAX } from "../limits.ts";
-import type { CopyEntry } from "./records.ts";
+// Reads a folder that a running task controls. The task can replace any folder with a link to the
+// files of the host, so names are resolved only in open folders. Strings have one character per
+// byte.
+import { closeSync, constants, fstatSync, lstatSync, openSync } from "node:fs";
+import { readdirSync, readlinkSync } from "node:fs";
+import { inodeOf, O_PATH, pathOfHandle } from "../../system/descriptors.ts";
+import { unlessCodes } from "../../system/files.ts";
+import { type EntryStat, kindOf, stampOf } from "./stamps.ts";
 
-/**
- * The `find` format of a stamp: an entry's metadata as one string. Equal stamps mean that the entry
- * is unchanged, unless it changed very recently.
- */
-const STAMP = "%y %m %U %G %T@ %C@ %D:%i %n %s %b %l";
+/** The path leads nowhere, or to another kind of entry than before. */
+const GONE = ["ENOENT", "ENOTDIR", "ELOOP", "EINVAL"];
 
-/** An entry's metadata, parsed from its stamp. */
-export interface EntryStat {
-  readonly entry: CopyEntry;
-  readonly inode: string;
-  readonly links: number;
-  readonly size: number;
-  readonly bytesOnDisk: number;
-  readonly changedAtMs: number;
+/** What a listing calls. */
+export interface Visitor {
+  /** Gets each folder before its stamp and its names are read. */
+  readonly enter: (fd: number) => void;
+  readonly visit: (path: string, stamp: string) => void;
 }
 
-export function readStamp(stamp: string): EntryStat {
-  const [
-    kind = "",
-    mode = "",
-    uid,
-    gid,
-    mtime = "",
-    ctime,
-    inode = "",
-    links,
-    size,
-    blocks,
-    ...target
-  ] = stamp.split(" ");
-  const owner = { mode: Number.parseInt(mode, 8), uid: Number(uid), gid: Number(gid) };
-  return {
-    entry: { kind, ...owner, mtime, target: target.join(" ") },
-    inode,
-    links: Number(links),
-    size: Number(size),
-    bytesOnDisk: Number(blocks) * 512,
-    changedAtMs: Number(ctime) * 1_000,
-  };
+/** Opens only the path, unless that is missing or has a link before its last name. */
+export function openPath(path: string): number | undefined {
+  const fd = openName(path);
+  if (fd === undefined || readlinkSync(pathOfHandle({ fd }), "latin1") === path) return fd;
+  closeSync(fd);
+  return undefined;
 }
 
-/**
- * Lists a folder recursively, skipping sockets. The folder itself has the empty path. Uses GNU
- * find, which is five times as fast as Node and does not follow symlinks created during the scan.
- * Strings have one character per byte.
- * @returns why the list may be incomplete, as when a folder is deleted during the scan.
- */
-export async function listFolder(
-  folder: string,
-  visit: (path: string, stamp: string) => void,
-): Promise<string | undefined> {
-  const env = { PATH: process.env["PATH"], LC_ALL: "C" };
-  const args = ["-H", folder, "!", "-type", "s", "-printf", `%P\\0${STAMP}\\0`];
-  const child = spawn("find", args, { env });
-  let problem = "";
-  child.on("error", ({ message }) => (problem ||= message));
-  child.stderr.on("data", (data: Buffer) => (problem ||= data.toString().trim()));
-  const exitCode = new Promise((resolve) => child.on("close", resolve));
-  try {
-    let unfinished = "";
-    for await (const text of child.stdout.setEncoding("latin1") as AsyncIterable<string>) {
-      // Paths and stamps alternate. The last field has not ended yet, and a path waits for the end
-      // of its stamp.
-      const fields = (unfinished + text).split("\0");
-      const endsInStamp = fields.length % 2 === 0;
-      unfinished = fields.splice(endsInStamp ? -2 : -1).join("\0");
-      for (let at = 0; at < fields.length; at += 2) visit(fields[at] ?? "", fields[at + 1] ?? "");
-    }
-    if ((await exitCode) === 0) return undefined;
-    return problem.slice(0, VOLUME_TAR_OUTPUT_MAX) || "find was killed";
-  } finally {
-    child.kill("SIGKILL");
+/** As {@link openPath}, and `undefined` if the path leads to another entry now. */
+export function openEntry(path: string, { inode, entry }: EntryStat): number | undefined {
+  const fd = openPath(path);
+  if (fd === undefined) return undefined;
+  // An entry of another kind may have got the number of a deleted inode.
+  const stats = fstatSync(fd, { bigint: true });
+  if (inodeOf(stats) === inode && kindOf(stats) === entry.kind) return fd;
+  closeSync(fd);
+  return undefined;
+}
+
+/** The stamp of a name in an open folder. `undefined` if it is missing, or a socket. */
+export function stampIn(fd: number, name: string): string | undefined {
+  const path = bytesOf(`${pathOfHandle({ fd })}/${name}`);
+  const stats = unlessCodes(GONE, () => lstatSync(path, { bigint: true, throwIfNoEntry: false }));
+  if (stats === undefined || stats.isSocket()) return undefined;
+  const target = stats.isSymbolicLink()
+    ? unlessCodes(GONE, () => readlinkSync(path, "latin1"))
+    : "";
+  return target === undefined ? undefined : stampOf(stats, target);
+}
+
+/** Visits a name in an open folder as `path`, and all that is below it. */
+export function listTree(parent: number, name: string, path: string, visitor: Visitor): void {
+  const stamp = stampIn(parent, name);
+  if (stamp === undefined) return;
+  if (!stamp.startsWith("d")) {
+    visitor.visit(path, stamp);
+    return;
   }
+  const fd = openName(`${pathOfHandle({ fd: parent })}/${name}`, constants.O_DIRECTORY);
+  if (fd === undefined) return;
+  try {
+    visitor.enter(fd);
+    visitor.visit(path, stampOf(fstatSync(fd, { bigint: true }), ""));
+    for (const child of unlessCodes(GONE, () => readdirSync(pathOfHandle({ fd }), "latin1")) ??
+      []) {
+      listTree(fd, child, `${path}/${child}`, visitor);
+    }
+  } finally {
+    closeSync(fd);
+  }
+}
+
+function openName(path: string, flags = 0): number | undefined {
+  return unlessCodes(GONE, () => openSync(bytesOf(path), O_PATH | constants.O_NOFOLLOW | flags));
+}
+
+function bytesOf(path: string): Buffer {
+  return Buffer.from(path, "latin1");
 }

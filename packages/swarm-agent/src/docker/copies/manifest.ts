@@ -17,27 +17,35 @@ export interface CopySummary extends CopyHeader, Pick<VolumePoint, "name" | "ori
   readonly storeMs?: number | undefined;
   /** By volume, the latest modification time of its entries. Absent in data from before 0.12.0. */
   readonly changedAtMs?: Readonly<Record<string, number>> | undefined;
+  /** Whether the manifest has only the changes since the copy `base`; see `StoreIndex`. */
+  readonly isPartial?: boolean | undefined;
 }
 
 /** The size and the digest of a data file. */
 export type FileRecord = Extract<CopyRecord, { type: "file" }>;
+
+/** A record of a manifest. Only a partial one names the data files that have become unused. */
+export type ManifestChange =
+  | Extract<CopyRecord, { type: "file" | "entry" }>
+  | { readonly type: "unused"; readonly file: number };
+
+type ManifestRecord = ManifestChange | CopySummary | { readonly type: "end" | "end-of-changes" };
 
 /** The names and attributes in a copy, and the sizes and digests of its data files. */
 export class Manifest {
   readonly entries: Map<string, CopyEntry> = new Map<string, CopyEntry>();
   readonly files: Map<number, FileRecord> = new Map<number, FileRecord>();
 
-  /** @throws Error if the file is damaged. */
+  /** Reads a manifest that is not partial. @throws Error if the file is damaged. */
   static async read(path: string): Promise<Manifest> {
     const manifest = new Manifest();
-    for await (const record of readRecords<CopyRecord>(path)) {
-      if (record.type === "end") return manifest;
-      manifest.apply(record);
+    for await (const change of readManifestRecords(path, { isPartial: false })) {
+      manifest.apply(change);
     }
-    throw new Error("the list of its files is incomplete");
+    return manifest;
   }
 
-  apply(change: CopyRecord): void {
+  apply(change: ManifestChange): void {
     if (change.type === "file") this.files.set(change.file, change);
     if (change.type !== "entry") return;
     if (change.entry === undefined) this.entries.delete(change.path);
@@ -73,9 +81,9 @@ export class Manifest {
     for (const file of this.files.keys()) if (!used.has(file)) this.files.delete(file);
   }
 
-  /** Builds the summary, and drops the data files that no entry references. */
-  summarize(head: CopyHeader, isWhole: boolean): CopySummary {
-    this.forgetUnusedContents();
+  totals(): Pick<CopySummary, "files" | "bytes"> & {
+    readonly changedAtMs: Record<string, number>;
+  } {
     let bytes = 0;
     for (const { size } of this.files.values()) bytes += size;
     const changes = new Map<string, number>();
@@ -83,21 +91,37 @@ export class Manifest {
       const [volume = ""] = path.split("/", 1);
       changes.set(volume, Math.max(changes.get(volume) ?? 0, Math.floor(Number(mtime) * 1_000)));
     }
-    return {
-      ...head,
-      isWhole,
-      files: this.files.size,
-      bytes,
-      changedAtMs: Object.fromEntries(changes),
-    };
+    return { files: this.files.size, bytes, changedAtMs: Object.fromEntries(changes) };
   }
 
-  *records(summary: CopySummary): Generator<object> {
-    yield summary;
+  /** The records of a complete manifest, after its summary. */
+  *records(): Generator<object> {
     yield* this.files.values();
     for (const [path, entry] of this.entries) yield { type: "entry", path, entry };
     yield { type: "end" };
   }
+
+  /** All records of a complete manifest. */
+  *withSummary(summary: CopySummary): Generator<object> {
+    yield { ...summary, isPartial: undefined };
+    yield* this.records();
+  }
+}
+
+/**
+ * Yields the records between the summary and the end. A partial manifest has another end, so that
+ * no release can mistake it for a complete one.
+ * @throws Error if the file is damaged.
+ */
+export async function* readManifestRecords(
+  path: string,
+  { isPartial }: Pick<CopySummary, "isPartial">,
+): AsyncGenerator<ManifestChange> {
+  for await (const record of readRecords<ManifestRecord>(path)) {
+    if (record.type === (isPartial === true ? "end-of-changes" : "end")) return;
+    if (record.type === "file" || record.type === "entry" || record.type === "unused") yield record;
+  }
+  throw new Error("the list of its files is incomplete");
 }
 
 /**

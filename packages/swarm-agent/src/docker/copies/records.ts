@@ -2,9 +2,10 @@
 // followed by a JSON part and a binary part of those lengths.
 import { appendFileSync, createReadStream } from "node:fs";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
+import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
 import type { CopiedVolume, Labels } from "@waggle/swarm-state";
 import { isSystemError, systemCodeOf } from "../../errors.ts";
-import { withPeriodicGc } from "../../system/periodic-gc.ts";
+import { countForGc, withPeriodicGc } from "../../system/periodic-gc.ts";
 import { COPY_RECORD_BYTES_MAX, COPY_KEEPALIVE_MS, COPY_STEP_BYTES } from "./limits.ts";
 
 /**
@@ -68,12 +69,13 @@ export type CopyRecord =
 type Many<T> = Iterable<T> | AsyncIterable<T>;
 
 const LENGTHS_BYTES = 8;
+const { BROTLI_PARAM_LGWIN, BROTLI_PARAM_QUALITY, ZSTD_c_compressionLevel } = constants;
 
 /**
  * Joins records into parts of about `COPY_STEP_BYTES`. The data of a record may be overwritten when
  * the next is asked for.
  */
-async function* encodeRecords(records: Many<object>): AsyncGenerator<Buffer> {
+export async function* encodeRecords(records: Many<object>): AsyncGenerator<Buffer> {
   let part = Buffer.allocUnsafe(2 * COPY_STEP_BYTES);
   let [used, sinceMs] = [0, performance.now()];
   for await (const record of records) {
@@ -142,41 +144,64 @@ export function isDamage(error: unknown): boolean {
   return !isSystemError(error) || ["ENOENT", "EIO"].includes(systemCodeOf(error) ?? "");
 }
 
-/** Joins records into parts, and compresses each. */
-export async function* compressRecords(
+/** Joins records into parts, and compresses each: with Brotli of this quality, or with zstd. */
+export function compressRecords(
   records: Many<object>,
-  quality: number,
-): AsyncGenerator<Buffer> {
-  const params = { [constants.BROTLI_PARAM_QUALITY]: quality, [constants.BROTLI_PARAM_LGWIN]: 18 };
-  for await (const part of withPeriodicGc(encodeRecords(records))) {
-    yield brotliCompressSync(part, { params, chunkSize: part.length + 1_024 });
+  method: number | "zstd",
+): AsyncGenerator<Uint8Array> {
+  const chunkSize = COPY_STEP_BYTES / 8;
+  const compress = (part: Buffer): Buffer => {
+    if (method === "zstd") {
+      return zstdCompressSync(part, { chunkSize, params: { [ZSTD_c_compressionLevel]: 1 } });
+    }
+    const params = { [BROTLI_PARAM_QUALITY]: method, [BROTLI_PARAM_LGWIN]: 18 };
+    return brotliCompressSync(part, { chunkSize, params });
+  };
+  async function* compressed(): AsyncGenerator<Uint8Array> {
+    for await (const part of encodeRecords(records)) yield compress(part);
   }
+  return withPeriodicGc(compressed());
 }
 
-export function decompressRecords<T>(parts: AsyncIterable<Buffer>): AsyncGenerator<T> {
+/** A part of compressed records. */
+export interface CompressedPart {
+  readonly data: Buffer;
+  readonly isZstd?: boolean | undefined;
+}
+
+/** The data of a record are valid until the next record. */
+export function decompressRecords<T>(parts: AsyncIterable<CompressedPart>): AsyncGenerator<T> {
   const options = { maxOutputLength: COPY_RECORD_BYTES_MAX, chunkSize: 2 * COPY_STEP_BYTES };
   async function* plain(): AsyncGenerator<Uint8Array> {
-    for await (const data of parts) yield brotliDecompressSync(data, options);
+    for await (const { data, isZstd } of parts) {
+      const part = (isZstd === true ? zstdDecompressSync : brotliDecompressSync)(data, options);
+      yield part;
+      // This frees the memory at once. Collecting it as garbage costs as much as decompressing.
+      part.buffer.transfer(0);
+      countForGc(data);
+    }
   }
-  return decodeRecords(withPeriodicGc(plain()), COPY_RECORD_BYTES_MAX);
+  return decodeRecords(plain(), COPY_RECORD_BYTES_MAX);
 }
 
-/** Encodes records in the wire format: outer records that contain compressed batches of records. */
-export async function* encodeWireRecords(changes: Many<object>): AsyncGenerator<Uint8Array> {
-  for await (const data of compressRecords(changes, 1)) {
-    const start = Buffer.from("\0\0\0\x02\0\0\0\0{}");
-    start.writeUInt32BE(data.length, 4);
-    yield Buffer.concat([start, data]);
+/**
+ * Encodes records in the wire format: outer records that contain compressed batches of records.
+ * zstd is three times as fast as Brotli, but larger for the changes of a database.
+ */
+export async function* encodeWireRecords(
+  changes: Many<object>,
+  { isZstd = false }: Pick<CompressedPart, "isZstd"> = {},
+): AsyncGenerator<Uint8Array> {
+  const json = Buffer.from(JSON.stringify(isZstd ? { isZstd } : {}));
+  for await (const data of compressRecords(changes, isZstd ? "zstd" : 1)) {
+    const lengths = Buffer.alloc(LENGTHS_BYTES);
+    lengths.writeUInt32BE(data.length, lengths.writeUInt32BE(json.length));
+    yield Buffer.concat([lengths, json, data]);
   }
 }
 
 export function decodeWireRecords<T = CopyRecord>(
   stream: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<T> {
-  async function* parts(): AsyncGenerator<Buffer> {
-    for await (const { data } of decodeRecords<{ data: Buffer }>(stream, COPY_RECORD_BYTES_MAX)) {
-      yield data;
-    }
-  }
-  return decompressRecords(parts());
+  return decompressRecords(decodeRecords<CompressedPart>(stream, COPY_RECORD_BYTES_MAX));
 }

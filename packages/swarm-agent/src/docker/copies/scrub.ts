@@ -52,10 +52,9 @@ export async function scrubStore(store: CopyStore, progress: Progress): Promise<
   const position = parsePosition(await readText(file));
   // Compare the absolute difference, because the clock can jump back.
   if (Math.abs(Date.now() - position.atMs) < position.restMs) return;
-  const items = await listScrubItems(store, chain, progress);
-  let done = position.done < items.length ? position.done : 0;
-  let bytes = 0;
-  for (const item of items.slice(done)) {
+  const { first, items } = await nextScrubItems(store, position.done, progress);
+  let [done, bytes] = [first, 0];
+  for (const item of items) {
     if (bytes >= CHECK_PART_BYTES) break;
     await item.check();
     bytes += Math.max(item.bytes, CHECK_FILE_BYTES_MIN);
@@ -69,21 +68,26 @@ export async function scrubStore(store: CopyStore, progress: Progress): Promise<
   await writeFileAtomically(file, JSON.stringify(next));
 }
 
-async function listScrubItems(
+/** Enough items for one run, after the first `done`, or from the start if no more are left. */
+async function nextScrubItems(
   store: CopyStore,
-  chain: DeltaChain,
+  done: number,
   progress: Progress,
-): Promise<ScrubItem[]> {
+): Promise<{ readonly first: number; readonly items: ScrubItem[] }> {
   const copy = await store.inspect();
   // The next copy sends everything anyway.
-  if (copy === undefined || copy.damage !== undefined) return [];
-  const { id } = copy.summary;
-  const manifest = await store.manifest(id);
-  const contents = Array.from(manifest.files.values(), (content): ScrubItem => ({
+  if (copy === undefined || copy.damage !== undefined) return { first: 0, items: [] };
+  const { id, files } = copy.summary;
+  const chain = new DeltaChain(store.folder);
+  const links = await chain.links();
+  const first = done < files + links.length ? done : 0;
+  const count = Math.ceil(CHECK_PART_BYTES / CHECK_FILE_BYTES_MIN);
+  using index = await store.openIndex(copy.summary);
+  const contents = index.filesFrom(first, count).map((content): ScrubItem => ({
     bytes: content.size,
-    check: () => store.verifyContent(id, manifest, content),
+    check: () => store.verifyContent(id, content),
   }));
-  const deltas = (await chain.links()).map((link): ScrubItem => ({
+  const deltas = links.slice(Math.max(0, first - files)).map((link): ScrubItem => ({
     bytes: link.bytes,
     check: async () => {
       const frames = Readable.from(checkedFrames(link.path)).resume();
@@ -94,7 +98,7 @@ async function listScrubItems(
       progress();
     },
   }));
-  return [...contents, ...deltas];
+  return { first, items: [...contents, ...deltas] };
 }
 
 function parsePosition(text: string): ScrubPosition {

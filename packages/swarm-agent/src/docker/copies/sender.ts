@@ -1,21 +1,27 @@
 import { randomUUID } from "node:crypto";
-import { mkdirSync, readdirSync, rmSync, statfsSync } from "node:fs";
+import { mkdirSync, rmSync, statfsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type CopyBarrier, type CopyRequest, TaskAccessError } from "@waggle/swarm-state";
 import type { Progress } from "@waggle/swarm-state/internal";
-import { syncFileSystem } from "../../system/sync.ts";
-import { changedBlocks, type DataFileState } from "./blocks.ts";
 import { COPY_PASSES_MAX, COPY_KEEPALIVE_MS } from "./limits.ts";
-import { type VolumeDiff, ChangeScanner } from "./change-scanner.ts";
+import { ChangeScanner } from "./change-scanner.ts";
+import { ChangeWatch, type WatchState } from "./change-watch.ts";
+import type { RescanMode, VolumeDiff } from "./comparison.ts";
+import { DamagedDatabaseError } from "./database.ts";
 import { type CopyRecord, type CopyHeader, readRecords, writeRecords } from "./records.ts";
 import { createFreeSpaceGuard, translateDiskError } from "./free-space-guard.ts";
+import { HashHelpers } from "./hash-helpers.ts";
 import { SentIndex } from "./sent-index.ts";
+import { flushFileSystem } from "./sync.ts";
 
 /**
  * A pass that takes longer is repeated before the pause, because much may have changed meanwhile.
  */
 const COPY_SHORT_PASS_MS = 10_000;
+
+/** A pause that is likely to be shorter is not worth another pass, or more threads. */
+const COPY_SHORT_PAUSE_MS = 20;
 
 /** The Linux file system type of tmpfs, where writes through `mmap` never update timestamps. */
 const TMPFS = 0x01021994;
@@ -37,11 +43,13 @@ export type SourceVolume = CopyHeader["volumes"][number] & { readonly folder: st
 /** The volumes of one copy. */
 export interface CopySource {
   readonly volumes: readonly SourceVolume[];
-  /**
-   * The sender's working folder for this copy store, on the volumes' file system. It contains an
-   * index for each copy that the store may hold.
-   */
+  /** The sender's working folder for this copy store, on the volumes' file system. */
   readonly workFolder: string;
+}
+
+/** What the node knows of the changes since its last copy. The sender updates it. */
+export interface Watched {
+  readonly watch: WatchState;
 }
 
 /** When the node received the copy request. The snapshot time is reported relative to it. */
@@ -51,6 +59,7 @@ export interface RequestTime {
 }
 
 type Request = CopySource &
+  Watched &
   RequestTime &
   Pick<CopyRequest, "maxPauseMs" | "isThorough" | "moment" | "mustPause"> & {
     readonly base: string;
@@ -73,45 +82,41 @@ export async function* streamChanges(
   const startMs = performance.now() - Number(process.hrtime.bigint() - askedAtNs) / 1e6;
   const scratch = join(workFolder, `${id}.work`);
   try {
-    const baseIndex = await openWorkFolder(workFolder, base);
-    mkdirSync(scratch);
     // Without the index of the store's copy, everything is sent.
-    const index = baseIndex ?? new SentIndex();
+    using index = await SentIndex.open(workFolder, base);
+    const watched = volumes.map(({ name, folder }) => ({
+      name,
+      root: Buffer.from(folder).toString("latin1"),
+    }));
+    using watch = new ChangeWatch(watched, index.base.id, request.watch);
+    mkdirSync(scratch);
     const described = volumes.map(({ name, identity, labels }) => ({ name, identity, labels }));
-    yield { type: "head", id, base: baseIndex === undefined ? "" : base, volumes: described };
+    yield { type: "head", id, base: index.base.id, volumes: described };
 
-    const scanner = new ChangeScanner(volumes, index, scratch);
-    const copy = { request, containers, scratch, progress, scanner };
+    const scanner = new ChangeScanner({ volumes: watched, index, watch }, scratch);
+    const copy = { request, containers, scratch, progress, scanner, watch };
     const send = request.moment === undefined ? sendAlone : sendWithOthers;
     const { isWhole, atMs, pauseMs } = yield* send(copy);
 
-    await index.write(join(workFolder, id), join(scratch, "index"));
+    index.commit(
+      id,
+      volumes.map(({ name }) => name),
+    );
+    watch.keepFor(id, scanner.unsent);
     yield { type: "end", isWhole, pauseMs, afterMs: atMs - startMs };
   } catch (error) {
+    if (error instanceof DamagedDatabaseError) SentIndex.remove(workFolder);
     throw translateDiskError(error);
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
 }
 
-/**
- * Reads the index of the copy `base`, and deletes all else in the folder. `undefined` if that index
- * is missing or damaged.
- */
-async function openWorkFolder(folder: string, base: string): Promise<SentIndex | undefined> {
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
-  let index: SentIndex | undefined;
-  for (const name of readdirSync(folder)) {
-    if (name === base) index = await SentIndex.read(join(folder, name));
-    else rmSync(join(folder, name), { recursive: true, force: true });
-  }
-  return index;
-}
-
 interface SendContext {
   readonly request: Request;
   readonly containers: SourceContainers;
   readonly scanner: ChangeScanner;
+  readonly watch: ChangeWatch;
   readonly scratch: string;
   readonly progress: Progress;
 }
@@ -132,7 +137,7 @@ async function* sendAlone(copy: SendContext): AsyncGenerator<CopyRecord, SendRes
  * barrier `paused`.
  */
 async function* sendWithOthers(copy: SendContext): AsyncGenerator<CopyRecord, SendResult> {
-  const { request, scanner } = copy;
+  const { request, scanner, progress } = copy;
   let idle = yield* sendWithoutPause(copy);
   const hasWaitedLong = yield* waitAt(copy, "sent");
   // After a long wait, send the new changes first, because they would prolong the pause.
@@ -145,7 +150,7 @@ async function* sendWithOthers(copy: SendContext): AsyncGenerator<CopyRecord, Se
   yield* waitAt(copy, "ready");
   const atMs = performance.now();
   yield* waitAt(copy, "paused");
-  if (isEmpty(await scanner.compare("unsure"))) return { ...idle, atMs };
+  if (isEmpty(scanner.compare("unsure", progress))) return { ...idle, atMs };
   throw new TaskAccessError("unavailable", "the files changed during a copy without a pause");
 }
 
@@ -168,30 +173,48 @@ async function* waitAt(
 /**
  * Tries to send a consistent copy while the containers run. Returns `undefined` if a pause is
  * needed.
+ * @throws TaskAccessError if that pause would be too long.
  */
-async function* sendWithoutPause({
-  request,
-  containers,
-  scanner,
-  progress,
-}: SendContext): AsyncGenerator<CopyRecord, SendResult | undefined> {
+async function* sendWithoutPause(
+  copy: SendContext,
+): AsyncGenerator<CopyRecord, SendResult | undefined> {
+  const { request, containers, scanner, watch, progress } = copy;
   const before = await containers.list();
   const wereAllStopped = runningIdsOf(before).length === 0;
   const areStillStopped = async () => wereAllStopped && (await areSame(containers, before));
   const isSynced = request.volumes.every(({ folder }) => statfsSync(folder).type !== TMPFS);
+  const compare = (mode: RescanMode): VolumeDiff => {
+    watch.forgetClosedFiles();
+    return scanner.compare(mode, progress);
+  };
   let atMs = performance.now();
-  let difference = await scanner.compare(request.isThorough ? "all" : "unsure");
+  let difference = compare(request.isThorough ? "all" : "unsure");
   for (let pass = 1; !isEmpty(difference); pass++) {
-    if (!(await areStillStopped())) await sync(request);
+    if (!(await areStillStopped())) sync(request);
     yield* withCheck(scanner.send(difference, { isSynced }), progress);
     const wasShort = performance.now() - atMs < COPY_SHORT_PASS_MS;
+    const mode = (await areStillStopped()) ? "none" : "unsure";
     atMs = performance.now();
-    difference = await scanner.compare((await areStillStopped()) ? "none" : "unsure");
-    if (wasShort || pass === COPY_PASSES_MAX) break;
+    difference = compare(mode);
+    if (pass === COPY_PASSES_MAX || (wasShort && !isWorthAnotherPass(copy, pass))) break;
   }
-  // Without a difference, each file was the same from before it was read until the last listing.
+  // Without a difference, each file was the same from before it was read until the last comparison.
   const isWhole = isEmpty(difference);
-  return isWhole || request.maxPauseMs === 0 ? { isWhole, atMs, pauseMs: 0 } : undefined;
+  if (isWhole || request.maxPauseMs === 0) return { isWhole, atMs, pauseMs: 0 };
+  const { leastMs } = scanner.forecast();
+  if (leastMs > request.maxPauseMs && !wereAllStopped) throw pauseTooShortError(request, leastMs);
+  return undefined;
+}
+
+/**
+ * Whether another pass would shorten the pause, because the changes get fewer. A pause that seems
+ * too long gets a second pass too, because the first may have read from the disk.
+ */
+function isWorthAnotherPass({ request, scanner }: SendContext, passes: number): boolean {
+  if (request.maxPauseMs === 0) return false;
+  const { likelyMs, leastMs, lastPassMs } = scanner.forecast();
+  if (likelyMs > request.maxPauseMs && (passes === 1 || leastMs <= request.maxPauseMs)) return true;
+  return likelyMs > COPY_SHORT_PAUSE_MS && likelyMs < lastPassMs / 2;
 }
 
 /**
@@ -199,22 +222,26 @@ async function* sendWithoutPause({
  * slow network does not prolong the pause.
  */
 async function* sendWithPause(copy: SendContext): AsyncGenerator<CopyRecord, SendResult> {
-  const { request, containers, scanner, scratch, progress } = copy;
+  const { request, containers, scanner, watch, scratch, progress } = copy;
   const spool = join(scratch, "spool");
-  const clones = new Map<string, DataFileState>();
+  const isLong = scanner.forecast().likelyMs > COPY_SHORT_PAUSE_MS;
+  using helpers = isLong ? await HashHelpers.start() : undefined;
   // Sync before the pause, because cloning a file waits for its dirty pages.
-  await sync(request);
+  sync(request);
+  watch.readEvents();
+  watch.forgetClosedFiles();
   const before = await containers.list();
   yield* waitAt(copy, "ready");
   await containers.pause(runningIdsOf(before));
   const atMs = performance.now();
+  const checkTime = (): void => {
+    progress();
+    if (performance.now() - atMs > request.maxPauseMs) throw pauseTooShortError(request);
+  };
   const spoolChanges = async (): Promise<void> => {
-    const difference = await scanner.compare("unsure");
-    if (difference.problem !== undefined) throw new TaskAccessError("failed", difference.problem);
-    const changes = withCheck(scanner.send(difference, { isSynced: false, clones }), () => {
-      progress();
-      if (performance.now() - atMs > request.maxPauseMs) throw pauseTooShortError(request);
-    });
+    const difference = scanner.compare("unsure", checkTime);
+    const records = scanner.send(difference, { isSynced: false, isPaused: true, helpers });
+    const changes = withCheck(records, checkTime);
     await writeRecords(spool, changes, createFreeSpaceGuard(scratch, { isTemporary: true }));
   };
   // The containers must run again before any error is thrown.
@@ -233,13 +260,13 @@ async function* sendWithPause(copy: SendContext): AsyncGenerator<CopyRecord, Sen
     );
   }
   yield* withCheck(readRecords<CopyRecord>(spool), progress);
-  for (const [path, content] of clones) yield* withCheck(changedBlocks(path, content), progress);
+  yield* withCheck(scanner.sendClones(), progress);
   return { isWhole: true, atMs, pauseMs };
 }
 
 /** Flushes dirty pages, so that the next write through `mmap` updates its file's timestamps. */
-async function sync({ volumes }: CopySource): Promise<void> {
-  for (const { folder } of volumes) await syncFileSystem(folder);
+function sync({ volumes }: CopySource): void {
+  for (const { folder } of volumes) flushFileSystem(folder);
 }
 
 function runningIdsOf(containers: ReadonlyMap<string, boolean>): string[] {
@@ -265,14 +292,19 @@ async function* withCheck(
   }
 }
 
-function isEmpty({ changed, removed, problem }: VolumeDiff): boolean {
-  return changed.length === 0 && removed.length === 0 && problem === undefined;
+function isEmpty({ changed, removed }: VolumeDiff): boolean {
+  return changed.size === 0 && removed.size === 0;
 }
 
-function pauseTooShortError({ maxPauseMs }: Request): TaskAccessError {
+/** @param foreseenMs - Set if the pause has not begun. */
+function pauseTooShortError({ maxPauseMs }: Request, foreseenMs?: number): TaskAccessError {
+  const outcome =
+    foreseenMs === undefined
+      ? "The tasks run again"
+      : `They take ${(foreseenMs / 1_000).toFixed(1)} s, so the tasks were not paused`;
   return new TaskAccessError(
     "failed",
-    `the changed files could not be read in a pause of ${maxPauseMs / 1_000} s. The tasks run again. Allow a longer` +
+    `the changed files could not be read in a pause of ${maxPauseMs / 1_000} s. ${outcome}. Allow a longer` +
       " pause, keep Docker's volumes on XFS or btrfs, which clone files instantly, or copy a scheduled dump instead",
     { reason: "pause-too-short" },
   );

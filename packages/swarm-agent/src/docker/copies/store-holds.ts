@@ -10,16 +10,13 @@ import type {
 import { type Progress, storeIdOf } from "@waggle/swarm-state/internal";
 import { textAt } from "../../base/json.ts";
 import { logFailure } from "../../base/log-failure.ts";
-import { pathExistsSync } from "../../system/files.ts";
 import type { DockerDependencies } from "../dependencies.ts";
 import { listVolumes } from "../engine/volumes.ts";
 import { HELD_STAGES_LABEL } from "../labels.ts";
 import type { FolderVolumes } from "../volumes/folder-volumes.ts";
-import { readCopyStatus } from "./copy-status.ts";
 import { readCopySpace } from "./free-space-guard.ts";
 import { HoldFolder } from "./hold-folder.ts";
 import { COPY_KEEPALIVE_MS } from "./limits.ts";
-import { readSummary } from "./manifest.ts";
 import type { StoreLocks } from "./store-locks.ts";
 import type { StoreVolumes } from "./store-volumes.ts";
 import { runInThread } from "./thread.ts";
@@ -100,12 +97,8 @@ export class StoreHolds {
     };
     // This kind of lock waits for an arriving copy, and refuses neither a copy nor a failover.
     const atMs = this.#deps.locks.withLock(storeId, { kind: "check" }, async (signal) => {
-      const isHalfApplied = pathExistsSync(join(folder, "complete"));
-      if (isHalfApplied) await runInThread("inspect", { folder }, { signal });
-      const copiedAtMs = await requireSoundCopy(folder);
       this.#copyHoldIds.add(holdId);
-      hold.create();
-      return copiedAtMs;
+      return runInThread("hold", { folder, holdId }, { signal });
     });
     try {
       return { atMs: await whileWaiting(atMs, progress), release };
@@ -149,23 +142,6 @@ export class StoreHolds {
       .then(() => rm(folder, { recursive: true, force: true }))
       .catch(logFailure(this.#deps.logger, "delete what an export has kept of a standby copy"));
   }
-}
-
-/**
- * Resolves to the time of the store's copy.
- * @throws TaskAccessError if there is none, or if it may differ from its original.
- */
-async function requireSoundCopy(folder: string): Promise<number | undefined> {
-  const summary = await readSummary(join(folder, "manifest"));
-  if (summary === undefined) throw new TaskAccessError("not-found", "it has no copy");
-  const status = await readCopyStatus(folder, summary.id);
-  if (status === undefined) return summary.atMs;
-  if (status.damage === undefined) {
-    throw new TaskAccessError("unavailable", "the standby copy has been unpacked");
-  }
-  throw new TaskAccessError("unavailable", `the standby copy is damaged: ${status.damage}`, {
-    reason: "damaged",
-  });
 }
 
 async function whileWaiting<T>(work: Promise<T>, progress: Progress): Promise<T> {

@@ -6,12 +6,14 @@ import { dirname, join } from "node:path";
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { Progress } from "@waggle/swarm-state/internal";
 import { ignoreMissing, syncEntries } from "../../system/files.ts";
-import { syncFileSystem } from "../../system/sync.ts";
-import { changedBlocks, digestOf, readBlockHashes } from "./blocks.ts";
+import { changedBlocks, DigestBuilder, digestOf, readBlockHashes } from "./blocks.ts";
 import { writeInto } from "./file-writer.ts";
-import { COPY_BLOCK_BYTES } from "./limits.ts";
-import type { CopyRecord } from "./records.ts";
+import { COPY_BLOCK_BYTES, COPY_STEP_BYTES } from "./limits.ts";
+import { readSummary } from "./manifest.ts";
+import { type CopyRecord, encodeRecords, isDamage } from "./records.ts";
+import { StoreIndex } from "./store-index.ts";
 import { createFreeSpaceGuard } from "./free-space-guard.ts";
+import { flushFileSystem } from "./sync.ts";
 
 /**
  * A copy store is sent as its size, then the content and the name of each file, and then the number
@@ -46,7 +48,9 @@ export async function* recordsOfStore(
   }
   yield { type: "size", bytes };
   for (const path of paths) {
-    for (const change of changedBlocks(join(folder, path), { file: UNNAMED, hashes: "" })) {
+    const whole = path === "manifest" ? await wholeManifest(folder) : undefined;
+    for (const change of whole ??
+      changedBlocks(join(folder, path), { file: UNNAMED, hashes: "" })) {
       progress();
       yield change;
     }
@@ -56,6 +60,33 @@ export async function* recordsOfStore(
     versionOf(folder) === version && (await listStoreFiles(folder)).join() === paths.join();
   if (!isSame) throw new TaskAccessError("unavailable", "the copy changed while it was sent");
   yield { type: "count", files: paths.length };
+}
+
+/**
+ * The content of a complete manifest, if the store has a partial one and an intact index. The
+ * receiver builds its own index.
+ */
+async function wholeManifest(folder: string): Promise<CopyRecord[] | undefined> {
+  const summary = await readSummary(join(folder, "manifest"));
+  if (summary?.isPartial !== true) return undefined;
+  const manifest = await StoreIndex.readAll(folder).catch((error: unknown) => {
+    if (!isDamage(error)) throw error;
+  });
+  if (manifest === undefined) return undefined;
+  const parts: Buffer[] = [];
+  for await (const part of encodeRecords(manifest.withSummary(summary))) {
+    parts.push(Buffer.from(part));
+  }
+  const bytes = Buffer.concat(parts);
+  const digest = new DigestBuilder(bytes.length);
+  const records: CopyRecord[] = [];
+  for (let at = 0; at < bytes.length; at += COPY_STEP_BYTES) {
+    const data = bytes.subarray(at, at + COPY_STEP_BYTES);
+    const blocks = { type: "blocks", file: UNNAMED, at, data } as const;
+    digest.add(blocks);
+    records.push(blocks);
+  }
+  return [...records, { type: "file", file: UNNAMED, size: bytes.length, digest: digest.digest() }];
 }
 
 /** Creates the store `folder`. It appears only when all its files are checked and on the disk. */
@@ -68,7 +99,9 @@ export async function receiveStore(
   try {
     for (const name of FOLDERS) mkdirSync(join(arriving, name), { recursive: true, mode: 0o700 });
     await writeFiles(arriving, records, progress);
-    await syncFileSystem(arriving);
+    // A folder that is newer than the manifest would look as if it was changed by hand.
+    utimesSync(join(arriving, "data"), 0, 0);
+    flushFileSystem(arriving);
     renameSync(arriving, folder);
     await syncEntries(dirname(folder));
   } finally {
@@ -83,7 +116,7 @@ async function writeFiles(
 ): Promise<void> {
   const reserve = createFreeSpaceGuard(folder, {
     isTemporary: false,
-    afterStep: () => syncFileSystem(folder),
+    afterStep: () => flushFileSystem(folder),
   });
   const unnamed = join(folder, String(UNNAMED));
   let [digest, files] = ["", -1];

@@ -8,10 +8,10 @@ import {
   type UnpackOptions,
 } from "@waggle/swarm-state";
 import { type Progress, TAR_BLOCK_BYTES } from "@waggle/swarm-state/internal";
-import { DISK_PROGRAM_TIMEOUT_MS } from "../../limits.ts";
+import { isSystemError, textOf } from "../../errors.ts";
 import { pathExistsSync } from "../../system/files.ts";
-import { runProgram } from "../../system/run-program.ts";
 import { unpackFolder } from "../volumes/tar.ts";
+import { applyMetadata } from "./attributes.ts";
 import { changedBlocks } from "./blocks.ts";
 import { writeInto } from "./file-writer.ts";
 import { HeldCopy } from "./held-copy.ts";
@@ -23,12 +23,8 @@ import { isDiskFull, createFreeSpaceGuard } from "./free-space-guard.ts";
 import type { CopyStore } from "./copy-store.ts";
 import { headerOf } from "./tar-headers.ts";
 
-/**
- * Folders inside the store: one has a folder for each volume, and one has an empty file with the
- * attributes of each data file.
- */
+/** The folder inside the store that gets a folder for each volume. */
 const VOLUMES_FOLDER = "unpacked/volumes";
-const ATTRIBUTES_FOLDER = "unpacked/files";
 /** Copies of the data files, if the store has earlier points. */
 const OWN_CONTENTS_FOLDER = "unpacked/data";
 
@@ -44,8 +40,8 @@ export interface UnpackedVolume extends CopyStage {
 /**
  * Rebuilds the directory trees of a copy store's volumes inside the store, where they stay until it
  * is next opened. Their files are hard links to the store's data files, or to duplicates if
- * recovery points depend on those. GNU tar and cp do the work, because Node can set no extended
- * attributes or exact times, and can make no pipes or devices.
+ * recovery points depend on those. GNU tar creates the entries, because it follows no link
+ * of the copy, and can make pipes and devices.
  */
 export async function unpackStore(
   store: CopyStore,
@@ -68,7 +64,7 @@ export async function unpackStore(
   }
   if (check === "none") createMissing(join(store.folder, contents), manifest);
   await createEntries(store.folder, archiveOf(manifest, contents, progress));
-  if (summary.files > 0) await applyFileAttributes(store.folder, contents);
+  applyFileMetadata(join(store.folder, contents), manifest, progress);
   rmSync(join(store.folder, OWN_CONTENTS_FOLDER), { recursive: true, force: true });
   return stages.map(({ into, ...stage }) => {
     const volume = summary.volumes.find(({ name }) => name === stage.name);
@@ -94,7 +90,7 @@ async function requireIntactCopy(
   stages: readonly CopyStage[],
   check: UnpackOptions["check"],
 ): Promise<CopySummary> {
-  const copy = await store.inspect();
+  const copy = await store.inspect({ looksAtFiles: true });
   if (copy === undefined) throw new TaskAccessError("not-found", "it has no copy");
   const { summary, damage, note: status } = copy;
   if (!summary.isWhole) {
@@ -154,20 +150,23 @@ function createMissing(folder: string, { files }: Manifest): void {
 async function createEntries(storeFolder: string, headers: Iterable<Buffer>): Promise<void> {
   const archive = Readable.from(headers, { objectMode: false });
   const [warning] = await unpackFolder(storeFolder, archive);
-  if (warning !== undefined) {
-    throw new TaskAccessError("failed", `the copy would differ from the original: ${warning}`);
+  if (warning !== undefined) throw wouldDiffer(warning);
+}
+
+/** Tar sets no metadata on hard links. */
+function applyFileMetadata(folder: string, { entries }: Manifest, progress: Progress): void {
+  for (const entry of entries.values()) {
+    progress();
+    try {
+      if (entry.file !== undefined) applyMetadata(join(folder, entry.file.toFixed()), entry);
+    } catch (error) {
+      throw isSystemError(error) && !isDiskFull(error) ? wouldDiffer(textOf(error)) : error;
+    }
   }
 }
 
-/**
- * Copies attributes to the data files with cp. Tar sets none on hard links, so it has set them on
- * empty placeholder files.
- */
-async function applyFileAttributes(storeFolder: string, contents: string): Promise<void> {
-  const options = ["-R", "--attributes-only", "--preserve=mode,ownership,timestamps,xattr"];
-  const from = `${join(storeFolder, ATTRIBUTES_FOLDER)}/.`;
-  const to = join(storeFolder, contents);
-  await runProgram("cp", [...options, from, to], { timeoutMs: DISK_PROGRAM_TIMEOUT_MS });
+function wouldDiffer(reason: string): TaskAccessError {
+  return new TaskAccessError("failed", `the copy would differ from the original: ${reason}`);
 }
 
 /**
@@ -180,13 +179,8 @@ function* archiveOf(
   progress: Progress,
 ): Generator<Buffer> {
   const headers: Buffer[] = [];
-  const describedContents = new Set<number>();
   for (const [path, entry] of entries) {
     const { file } = entry;
-    if (file !== undefined && !describedContents.has(file)) {
-      describedContents.add(file);
-      headers.push(headerOf(`${ATTRIBUTES_FOLDER}/${file.toFixed()}`, entry));
-    }
     const inVolume =
       file === undefined ? entry : asHardLink(entry, `${contents}/${file.toFixed()}`);
     headers.push(headerOf(`${VOLUMES_FOLDER}/${path}`, inVolume));

@@ -1,15 +1,8 @@
 import { chmod, constants, type FileHandle, mkdir, open, realpath } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { systemCodeOf } from "../../errors.ts";
+import { O_PATH, pathOfHandle } from "../../system/descriptors.ts";
 import { ignoreCodes } from "../../system/files.ts";
-
-/** Linux flag that opens only the path, without touching a device or pipe. */
-export const O_PATH = 0o10000000;
-
-/** A path that leads to the open file, also after its name was changed. */
-export function pathOfHandle({ fd }: Pick<FileHandle, "fd">): string {
-  return `/proc/${process.pid}/fd/${fd}`;
-}
 
 /**
  * Opens a file or folder of a volume. A running container may replace any part of the path by a

@@ -13,7 +13,8 @@ import { runProgram } from "../../system/run-program.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { createVolume } from "../engine/volumes.ts";
 import { CALL_TIMEOUT_MS } from "../limits.ts";
-import { openSubpath, pathOfHandle } from "./open-subpath.ts";
+import { pathOfHandle } from "../../system/descriptors.ts";
+import { openSubpath } from "./open-subpath.ts";
 
 const SUBPATHS_SINCE = 45;
 

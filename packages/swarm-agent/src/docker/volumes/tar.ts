@@ -4,15 +4,22 @@ import { TaskAccessError } from "@waggle/swarm-state";
 import { type TarEntry, validateArchiveStream } from "@waggle/swarm-state/internal";
 import { VOLUME_TAR_OUTPUT_MAX } from "../limits.ts";
 
+/** The extended attributes that belong to one machine, and are never copied. */
+export const MACHINE_ATTRIBUTES: readonly string[] = [
+  "security.selinux",
+  "security.ima",
+  "security.evm",
+];
+
 /**
  * The tar options that preserve metadata. ACLs are stored as extended attributes, because `--acls`
- * writes users by name. The excluded attributes belong to one machine.
+ * writes users by name.
  */
 const KEEP = [
   "--numeric-owner",
   "--xattrs",
   "--xattrs-include=*",
-  ...["selinux", "ima", "evm"].map((name) => `--xattrs-exclude=security.${name}`),
+  ...MACHINE_ATTRIBUTES.map((name) => `--xattrs-exclude=${name}`),
 ];
 const PACK = [
   "--create",

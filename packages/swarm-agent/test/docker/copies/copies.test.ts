@@ -3,6 +3,8 @@ import { once } from "node:events";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { readBlockHashes } from "../../../src/docker/copies/blocks.ts";
+import { writeRecords } from "../../../src/docker/copies/records.ts";
 import { openCopies } from "../../support/copies.ts";
 import { ATTRIBUTES, FILL, run, SHOW } from "../../support/file-kinds.ts";
 import { testFolder } from "../../support/folder.ts";
@@ -109,7 +111,7 @@ for line in sys.stdin: pages[0] = int(line); print(flush=True)`;
   test.each([
     ["deleted", "rm store/data/*"],
     ["overwritten", `sleep 0.1; ${patch("store/data/1", 0)}`],
-    ["without the end of its list", "truncate -s -3 store/manifest"],
+    ["without the end of its list", "truncate -s -3 store/manifest; rm store/index"],
     ["rotten", `${patch("store/data/1", 0)}; touch -d @9 store/data/1`],
   ])("a store that is %s is not unpacked, and is sent again", async (_title, script) => {
     const { copy, sh, inspect, unpack, describe, stored } = await openCopies();
@@ -122,6 +124,98 @@ for line in sys.stdin: pages[0] = int(line); print(flush=True)`;
     await expect(unpack()).rejects.toThrow("damaged");
     await copy();
     expect(await stored()).toBe(describe());
+  });
+
+  test.each(["rm store/index", "truncate -s 5000 store/index", "cp earlier-index store/index"])(
+    "a store whose index is lost by `%s` is not unpacked, and is sent again",
+    async (script) => {
+      const { copy, sh, unpack, describe, stored } = await openCopies();
+      sh("seq 9999 >a/one");
+      await copy();
+      sh("cp store/index earlier-index; seq 99 >a/two");
+      await copy();
+      sh(script);
+      await expect(unpack()).rejects.toThrow("damaged");
+      await copy();
+      expect(await stored()).toBe(describe());
+    },
+  );
+
+  test.each(["rm work/index-1", "truncate -s 5000 work/index-1"])(
+    "a sender whose index is lost by `%s` sends everything again",
+    async (script) => {
+      const { copy, sh, describe, stored } = await openCopies();
+      sh("seq 9999 >a/one");
+      await copy();
+      sh(`${script}; echo 2 >a/two`);
+      expect((await copy()).blockBytes).toBe(48_888 + 2);
+      expect(await stored()).toBe(describe());
+    },
+  );
+
+  test("continues from the earlier copy if the last one has not arrived", async () => {
+    const { copy, sh, describe, stored } = await openCopies();
+    sh("seq 9999 >a/one; seq 99 >a/gone");
+    await copy();
+    sh(`${patch("a/one", 0)}; rm a/gone; echo new >a/new`);
+    const onRecord = ({ type }: { type: string }) => {
+      if (type === "end") throw new Error("cut");
+    };
+    await expect(copy({ onRecord })).rejects.toThrow("cut");
+    expect((await copy()).blockBytes).toBe(8_192 + 4);
+    expect(await stored()).toBe(describe());
+  });
+
+  test("finds the changed blocks of a large file with several threads", async () => {
+    const { copy, sh, describe, stored } = await openCopies();
+    sh("head -c 60000000 /dev/urandom >a/db");
+    const offsets = [0, 30_000_000, 58_000_000, 59_999_990];
+    const onBarrier = (barrier: string) =>
+      barrier === "ready" && sh(offsets.map((at) => patch("a/db", at)).join(";"));
+    const { blockBytes, pauses } = await copy({ moment: "moment", onBarrier });
+    expect([pauses, blockBytes]).toEqual([1, 60_000_000 + 3 * 8_192 + (60_000_000 % 8_192)]);
+    expect(await stored()).toBe(describe());
+  });
+
+  test("continues from the index of an earlier release", async () => {
+    const { root, copy, sh, inspect, restart, describe, stored } = await openCopies();
+    sh("seq 9999 >a/one");
+    await copy({ isRunning: false });
+    // That index was a file of records, with the stamps that GNU find prints.
+    const stamps = sh(`find a b -printf '%p\\0%y %m %U %G %T@ %C@ %D:%i %n %s %b %l\\n'`);
+    const data = Buffer.from(readBlockHashes(join(root, "a/one"), vi.fn()), "latin1");
+    const records = [...stamps.matchAll(/(.*)\0(.*)/g)].map(([, path, stamp]) => ({
+      ...{ path, stamp, isSure: true },
+      ...(path === "a/one" && { file: 1, data }),
+    }));
+    sh("rm work/* store/index");
+    await writeRecords(join(root, "work", (await inspect())!.base), [...records, { path: "" }]);
+    restart();
+    expect(await copy()).toMatchObject({ entries: 0 });
+    sh(patch("a/one", 0));
+    expect((await copy()).blockBytes).toBe(8_192);
+    expect(await stored()).toBe(describe());
+  });
+
+  test("needs no index while an upgrade is held, as earlier releases have none", async () => {
+    const { copy, sh, describe, stored } = await openCopies();
+    sh("seq 9999 >a/one; seq 9 >a/gone");
+    await copy();
+    sh(`${patch("a/one", 0)}; rm a/gone`);
+    expect((await copy({ holdsUpgrade: true })).blockBytes).toBe(8_192);
+    sh("rm store/index");
+    expect(await stored()).toBe(describe());
+  });
+
+  test("does not begin a pause that would be too long", async () => {
+    const { copy, sh } = await openCopies();
+    sh("head -c 20M /dev/zero >a/db");
+    const onPause = vi.fn();
+    await expect(copy({ maxPauseMs: 0.01, onPause })).rejects.toMatchObject({
+      reason: "pause-too-short",
+      message: expect.stringContaining("were not paused") as string,
+    });
+    expect(onPause).not.toHaveBeenCalled();
   });
 
   test("never writes to files that were unpacked, and does not unpack them again once they have changed", async () => {
@@ -147,7 +241,7 @@ for line in sys.stdin: pages[0] = int(line); print(flush=True)`;
       const first = describe();
       sh("head -c 6000000 /dev/urandom >>a/db");
       await expect(copy()).rejects.toThrow("its disk is full");
-      expect(readdirSync(store).sort()).toEqual(["data", "manifest"]);
+      expect(readdirSync(store).sort()).toEqual(["data", "index", "manifest"]);
       expect(await stored()).toBe(first);
     } finally {
       run(root, "umount", store);

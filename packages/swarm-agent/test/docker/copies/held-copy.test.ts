@@ -14,7 +14,7 @@ async function openHeld(script: string) {
   const copies = await openCopies();
   run(copies.root, "sh", "-ec", script, ATTRIBUTES, "200M");
   await copies.copy();
-  return { ...copies, extract: copies.hold() };
+  return { ...copies, extract: await copies.hold() };
 }
 
 const DATABASE =
@@ -71,7 +71,7 @@ describe("a held copy", { tags: ["root", "python3"] }, () => {
     onTestFinished(() => void sh("umount store"));
     sh("head -c 4500000 /dev/urandom >a/db");
     await copy();
-    const extract = hold();
+    const extract = await hold();
     // A copy leaves a fifth of the disk free, so the held file and the new one do not both fit.
     for (const change of ["rm a/db", "head -c 4500000 /dev/urandom >b/new"]) {
       sh(change);
@@ -79,7 +79,7 @@ describe("a held copy", { tags: ["root", "python3"] }, () => {
     }
     await expect(extract()).rejects.toThrow("no longer kept for this export");
 
-    const extractNew = hold();
+    const extractNew = await hold();
     sh("truncate -s 1 b/new");
     await copy();
     await expect(extractNew()).rejects.toThrow("no longer kept for this export");

@@ -38,7 +38,10 @@ describe("the transfer of a store", { tags: ["root"] }, () => {
   test("keeps the header and the data of each point", async () => {
     const { transfer, moved, points, restored, inspect, states } = await openStore();
     await transfer();
-    expect([await points(moved), await inspect(moved)]).toEqual([await points(), await inspect()]);
+    const original = (await inspect())!;
+    const summary = { ...original.summary, isPartial: undefined };
+    expect(await points(moved)).toEqual(await points());
+    expect(await inspect(moved)).toEqual({ ...original, summary });
     for (const [at, { id }] of (await points()).entries()) {
       expect(await restored(id, moved)).toBe(states[at]);
     }

@@ -60,6 +60,13 @@ export interface CopyRequest {
   readonly mustPause?: boolean | undefined;
 }
 
+/** A request for the changes since the copy `base`. */
+export interface ChangesRequest extends CopyRequest {
+  readonly base: string;
+  /** Whether the receiver can read changes that are compressed with zstd. */
+  readonly acceptsZstd?: boolean | undefined;
+}
+
 /** A copy that has arrived, and is on disk. */
 export interface CopyResult {
   /** Time since the instant that the copy captures. */
@@ -125,7 +132,7 @@ export interface VolumeCopies {
    * Streams the changes to this node's volumes since the copy `base`. Yields at least every few
    * seconds.
    */
-  changes(request: CopyRequest & { readonly base: string }): AsyncIterable<Uint8Array>;
+  changes(request: ChangesRequest): AsyncIterable<Uint8Array>;
   /** Advances an outgoing copy that has a `moment` through its barriers. */
   advance(request: AdvanceRequest): Promise<void>;
   /**

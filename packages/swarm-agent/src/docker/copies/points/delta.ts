@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import type { FileRecord, Manifest, CopySummary } from "../manifest.ts";
 import {
   type BlocksRecord,
+  type CompressedPart,
   type CopyRecord,
   compressRecords,
   decompressRecords,
@@ -62,7 +63,7 @@ export async function writeDelta(
     yield* blocks;
     yield { type: "end" };
   }
-  async function* frames(): AsyncGenerator<CopySummary | Frame> {
+  async function* frames(): AsyncGenerator<object> {
     yield summary;
     for await (const data of compressRecords(records(), COPY_POINT_QUALITY)) {
       yield { data, sum: checksumOf(data) };
@@ -91,14 +92,14 @@ export async function* readBlocks(path: string): AsyncGenerator<BlocksRecord> {
 }
 
 /** The compressed parts of the file. */
-export async function* checkedFrames(path: string): AsyncGenerator<Buffer> {
+export async function* checkedFrames(path: string): AsyncGenerator<CompressedPart> {
   const frames = readRecords<Frame>(path);
   // The summary comes first.
   await frames.next();
   for await (const { data, sum } of frames) {
     if (data === undefined) return;
     if (checksumOf(data) !== sum) break;
-    yield data;
+    yield { data };
   }
   throw new Error("the file of a point in time was changed");
 }
@@ -117,6 +118,6 @@ export function reverseEntryChanges(earlier: Manifest, later: Manifest): EntryRe
   return records;
 }
 
-function checksumOf(data: Buffer): string {
+function checksumOf(data: Uint8Array): string {
   return createHash("sha256").update(data).digest().toString("base64", 0, 9);
 }

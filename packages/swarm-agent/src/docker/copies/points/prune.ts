@@ -2,10 +2,11 @@ import { rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Progress } from "@waggle/swarm-state/internal";
 import { syncEntries } from "../../../system/files.ts";
-import { Manifest, type CopySummary } from "../manifest.ts";
+import type { CopySummary, Manifest, ManifestChange } from "../manifest.ts";
 import { createFreeSpaceGuard } from "../free-space-guard.ts";
+import { StoreIndex } from "../store-index.ts";
 import { DeltaChain, type DeltaLink } from "./delta-chain.ts";
-import { writeDelta } from "./delta.ts";
+import { readDeltaMetadata, writeDelta } from "./delta.ts";
 import { keptPoints } from "./retention.ts";
 import { mergeLinks, rewind } from "./rewind.ts";
 
@@ -37,7 +38,7 @@ export async function prunePoints(
   for (const { path } of rest) await rm(path);
   const lastToMerge = spans.findLastIndex((span) => span.length > 1);
   try {
-    await mergeSpans(storeFolder, spans.slice(0, lastToMerge + 1), progress);
+    await mergeSpans(storeFolder, latest, spans.slice(0, lastToMerge + 1), progress);
   } finally {
     await rm(join(chain.folder, MERGED_FILE), { force: true });
   }
@@ -46,13 +47,14 @@ export async function prunePoints(
 
 async function mergeSpans(
   storeFolder: string,
+  latest: CopySummary,
   spans: readonly (readonly DeltaLink[])[],
   progress: Progress,
 ): Promise<void> {
   if (spans.length === 0) return;
   const chain = new DeltaChain(storeFolder);
   const merged = join(chain.folder, MERGED_FILE);
-  const manifest = await Manifest.read(join(storeFolder, "manifest"));
+  const manifest = await affectedManifest(storeFolder, latest, spans.flat(), progress);
   let unread: DeltaLink[] = [];
   for (const span of spans) {
     const [first, last] = [span[0], span.at(-1)];
@@ -71,4 +73,25 @@ async function mergeSpans(
     await rename(merged, first.path);
     await syncEntries(chain.folder);
   }
+}
+
+/** The part of the latest manifest that these deltas change, or take blocks from. */
+async function affectedManifest(
+  storeFolder: string,
+  latest: CopySummary,
+  links: readonly DeltaLink[],
+  progress: Progress,
+): Promise<Manifest> {
+  const changes = new Map<string | number, ManifestChange>();
+  for (const { path } of links) {
+    const { files, entries } = await readDeltaMetadata(path);
+    for (const change of entries) changes.set(change.path, change);
+    const named = entries.map(({ entry }) => entry?.file);
+    for (const file of [...named, ...files.flatMap(({ file, from }) => [file, from])]) {
+      if (file !== undefined) changes.set(file, { type: "unused", file });
+    }
+    progress();
+  }
+  using index = await StoreIndex.open(storeFolder, latest, progress);
+  return index.partFor(changes.values());
 }

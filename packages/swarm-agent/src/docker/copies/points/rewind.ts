@@ -6,8 +6,9 @@ import type { PointRequest } from "@waggle/swarm-state";
 import type { Progress } from "@waggle/swarm-state/internal";
 import { textOf } from "../../../errors.ts";
 import { DigestBuilder, storedBlocks, withoutZeros } from "../blocks.ts";
-import { Manifest, readSummary, type CopySummary } from "../manifest.ts";
+import { type Manifest, readSummary, type CopySummary } from "../manifest.ts";
 import type { BlocksRecord, CopyRecord } from "../records.ts";
+import { StoreIndex } from "../store-index.ts";
 import { DeltaChain, type DeltaLink, pointIdOf } from "./delta-chain.ts";
 import { type Delta, reverseEntryChanges, readBlocks, readDeltaMetadata } from "./delta.ts";
 import { BlockTracer } from "./block-tracer.ts";
@@ -25,7 +26,7 @@ export async function* changesOfPoint(
   }
   yield { type: "head", id: summary.id, base: "", volumes };
   try {
-    const manifest = await Manifest.read(join(storeFolder, "manifest"));
+    const manifest = await StoreIndex.readAll(storeFolder);
     await rewind(manifest, links, progress);
     manifest.keepOnly(name);
     yield* checkedContents(manifest, readPointBlocks(manifest, links, storeFolder), progress);
