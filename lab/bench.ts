@@ -3,12 +3,13 @@
 //   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,
 //     deaths,endpoints,networks,relay,routes,dashboard,deploy,uplink,volumes,points,pauses,logs,
 //     locks,forward,objects,leases,small,host,idle,workers,thousand,memory,failover,offsite,
-//     sharing,sharing-model,encryption,growth] [--subjects NAME,NAME]
+//     sharing,sharing-model,encryption,copy-files,copy-database,growth] [--subjects NAME,NAME]
 //     [--rounds 5] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE]
 //     [--megabits RATE] [--images COUNT] [--networks] [--replicas COUNT] [--computing COUNT]
 //     [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
+import { measureDatabaseCopies, measureFileCopies, missingForCopies } from "./bench/copies.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
 import { measureDeploy, measureSlowDeploy, missingForDeploy } from "./bench/deploy.ts";
 import { measureDials } from "./bench/dials.ts";
@@ -82,6 +83,8 @@ const parts = new Map<string, Part>([
   ["deploy", { measure: measureDeploy, missing: missingForDeploy }],
   ["uplink", { measure: measureSlowDeploy, missing: missingForDeploy }],
   ["volumes", { measure: measureVolumes, missing: missingForVolumes }],
+  ["copy-files", { measure: measureFileCopies, missing: missingForCopies, isLong: true }],
+  ["copy-database", { measure: measureDatabaseCopies, missing: missingForCopies, isLong: true }],
   ["points", { measure: measurePointsAlone, missing: missingForPoints, isLong: true }],
   ["pauses", { measure: measurePauses, missing: missingForPoints, isLong: true }],
   ["failover", { measure: measureFailover, missing: missingForFailover, isLong: true }],

@@ -9,6 +9,7 @@ import { findPostgres, missingForHosts } from "@waggle/test-hosts";
 import { installNode } from "./bench/built-node.ts";
 import { checkCopies, CHECKER } from "./soak-copies/check.ts";
 import { DATABASES, loadDatabases, programsOf } from "./soak-copies/databases.ts";
+import { injectFaults } from "./soak-copies/faults.ts";
 import { checkPoints } from "./soak-copies/points.ts";
 import { parseOrExit } from "./support/arguments.ts";
 import { watchInterrupts } from "./support/interrupt.ts";
@@ -56,6 +57,9 @@ async function main(): Promise<number> {
     program: installNode,
   });
   await Promise.all([swarm.start(), loadDatabases(swarm.hosts.all, databases)]);
+  const done = new AbortController();
+  const faults =
+    only === "copies" ? injectFaults(swarm, createRandom(randomInt(1e9)), done.signal) : undefined;
   const passed = await Promise.all(
     databases.map(async (database) => {
       const check = only === "points" ? checkPoints : checkCopies;
@@ -67,6 +71,8 @@ async function main(): Promise<number> {
       return result.status === "fulfilled";
     }),
   );
+  done.abort();
+  if (faults !== undefined) console.log(await faults);
   return signal.aborted ? 130 : passed.every(Boolean) ? 0 : 1;
 }
 

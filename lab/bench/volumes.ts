@@ -1,5 +1,3 @@
-import { mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Machine, waitUntil } from "@waggle/local-swarm/testing";
 import { findPostgres, missingForHosts } from "@waggle/test-hosts";
@@ -11,7 +9,6 @@ import { Postgres } from "./volumes/postgres.ts";
 import { Site } from "./volumes/site.ts";
 import { watchDowns } from "./watch-downs.ts";
 
-const FILES = 50_000;
 /** Transactions run for this time between two copies. */
 const BETWEEN_COPIES_MS = 10_000;
 
@@ -48,12 +45,10 @@ export async function measureVolumes(options: PartOptions): Promise<Report> {
   const moves = await measureMoves(site, plain.postgres);
   await site.remove(plain.postgres.name);
   const points = await measurePoints(site, { ...options, megabytes });
-  say(`${FILES} files`);
-  const files = await measureFiles(site, options);
 
   const elections = (await term()) - firstTerm;
   const verdicts = { down: downs(), dead: await countDead(site) };
-  const memory = (what: string, { sourceMb, standbyMb, leaderMb }: typeof files.memory): string =>
+  const memory = (what: string, { sourceMb, standbyMb, leaderMb }: typeof moves.memory): string =>
     textRow(
       `more memory, ${what}`,
       `source ${sourceMb} MB, standby ${standbyMb} MB, leader ${leaderMb} MB`,
@@ -66,7 +61,6 @@ export async function measureVolumes(options: PartOptions): Promise<Report> {
         row(`pause on ${fileSystem}, as the node reports it`, reportedMs),
         row(`pause on ${fileSystem}, as the container sees it`, seenMs),
       ]),
-      row(`pause for ${FILES} unchanged files`, files.pausesMs),
       textRow(
         `bytes for ${TRANSACTIONS} transactions`,
         `${megabytesOf(bytes.waggle)}; rsync ${megabytesOf(bytes.rsync)}; rsync -z ${megabytesOf(bytes.rsyncCompressed)}`,
@@ -75,7 +69,6 @@ export async function measureVolumes(options: PartOptions): Promise<Report> {
       ...points.rows,
       ...databases.map((each) => memory(`copies on ${each.fileSystem}`, each.memory)),
       memory("move", moves.memory),
-      memory(`${FILES} files`, files.memory),
       textRow(
         "elections and false verdicts",
         `${elections} elections; ${verdicts.down} nodes down, ${verdicts.dead} dead in gossip`,
@@ -85,7 +78,6 @@ export async function measureVolumes(options: PartOptions): Promise<Report> {
       volumes: {
         megabytes,
         databases,
-        files,
         bytes,
         moves,
         points: points.json,
@@ -105,7 +97,7 @@ export async function measurePointsAlone(options: PartOptions): Promise<Report> 
   return { rows, json: { points: json } };
 }
 
-async function measurePauses(
+export async function measurePauses(
   site: Site,
   source: Machine,
   { rounds, megabytes, say }: PartOptions & { readonly megabytes: number },
@@ -148,21 +140,6 @@ async function measureMoves(site: Site, postgres: Postgres) {
   const readMemory = await site.watchMemory(site.worker("plain"));
   const awayMs = await move(site.worker("standby"));
   return { awayMs, memory: await readMemory() };
-}
-
-async function measureFiles(site: Site, { rounds }: PartOptions) {
-  const source = site.worker("plain");
-  await site.run("files", source, { Args: ["sleep", "86400"] });
-  for (let number = 0; number < FILES; number += 1) {
-    const folder = join(volumeFolder(source.host, "files"), String(number % 250));
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(join(folder, String(number)), `${number}\n`.repeat(200));
-  }
-  const readMemory = await site.watchMemory(source);
-  await site.copy("files");
-  const pausesMs: number[] = [];
-  while (pausesMs.length < rounds) pausesMs.push((await site.copy("files")).PauseMs);
-  return { pausesMs, memory: await readMemory() };
 }
 
 /** The most nodes that one manager has called dead in gossip. */

@@ -60,12 +60,13 @@ export class Site {
   }
 
   /** As {@link start}, with only the workers `plain` and `standby`. */
-  static async startPair(opened: AsyncDisposableStack): Promise<Site> {
+  static async startPair(opened: AsyncDisposableStack, { hasSsh = false } = {}): Promise<Site> {
     const engines = [WORKERS.plain, WORKERS.standby];
     const swarm = await HostSwarm.create({
       managers: 3,
       workers: 2,
       engines,
+      ownFiles: hasSsh ? [WORKERS.standby] : [],
       program: installNode,
     });
     const site = new Site(opened.use(swarm));
@@ -125,9 +126,9 @@ export class Site {
 
   /**
    * Makes exactly one copy. It asks for frequent copies until the leader has begun one, and then
-   * for rare ones.
+   * for rare ones. `onStart` runs just before that.
    */
-  async copy(name: string): Promise<StandbyCopyJson> {
+  async copy(name: string, onStart?: () => void): Promise<StandbyCopyJson> {
     const standby = async () => (await this.api.volumes.inspect(name)).Standby;
     const wait = { ...WAIT, pollMs: 100, describe: async () => JSON.stringify(await standby()) };
     const untilEvery = async (everyMs: number): Promise<void> => {
@@ -140,6 +141,7 @@ export class Site {
     };
     const before = (await standby())?.Copy;
     await sleep(Math.max(0, OFTEN_MS - (before?.AgeMs ?? OFTEN_MS)));
+    onStart?.();
     await untilEvery(OFTEN_MS);
     // The leader takes the new setting when the copy has ended.
     await untilEvery(RARELY_MS);

@@ -26,6 +26,8 @@ export interface HostSwarmOptions<Node extends SwarmNode = LocalNode> extends Pi
   readonly engineFlags?: readonly string[];
   /** The `PATH` of the Engines of hosts, by their names. Default: that of this process. */
   readonly enginePaths?: Readonly<Record<string, string>> | undefined;
+  /** Names of the hosts that get their own `/etc`, as an sshd needs. Default: none. */
+  readonly ownFiles?: readonly string[];
   /** The memory of hosts, by their names. Default: no limits. */
   readonly memoryBytes?: Readonly<Record<string, number>>;
   /**
@@ -74,6 +76,7 @@ export class HostSwarm<Node extends SwarmNode = LocalNode> implements AsyncDispo
     engines,
     engineFlags = [],
     enginePaths,
+    ownFiles = [],
     memoryBytes,
     program: install = swarmNodeProgram,
     nodeOptions,
@@ -87,6 +90,7 @@ export class HostSwarm<Node extends SwarmNode = LocalNode> implements AsyncDispo
       engines: !engines,
       engineFlags,
       enginePaths,
+      ownFiles,
       memoryBytes,
     });
     try {
