@@ -3,10 +3,11 @@
 //   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,
 //     deaths,endpoints,networks,relay,routes,dashboard,deploy,uplink,volumes,points,pauses,logs,
 //     locks,forward,objects,leases,small,host,idle,workers,thousand,memory,failover,offsite,
-//     sharing,sharing-model,encryption,copy-files,copy-database,growth] [--subjects NAME,NAME]
+//     restarts,sharing,sharing-model,encryption,copy-files,copy-database,growth]
+//     [--subjects NAME,NAME]
 //     [--rounds 5] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE]
 //     [--megabits RATE] [--images COUNT] [--networks] [--replicas COUNT] [--computing COUNT]
-//     [--quick] [--json]
+//     [--steal PERCENT] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDatabaseCopies, measureFileCopies, missingForCopies } from "./bench/copies.ts";
@@ -44,7 +45,7 @@ import { measureSharingModel } from "./bench/sharing-model.ts";
 import { measureSmall, missingForSmall } from "./bench/small.ts";
 import { measureStart } from "./bench/start.ts";
 import { measureTaskDeaths, missingForTaskDeaths } from "./bench/task-deaths.ts";
-import { measureThousand, missingForThousand } from "./bench/thousand.ts";
+import { measureRestarts, measureThousand, missingForThousand } from "./bench/thousand.ts";
 import { measureTraffic, missingForTraffic } from "./bench/traffic.ts";
 import {
   measurePointsAlone,
@@ -101,12 +102,13 @@ const parts = new Map<string, Part>([
   ["idle", { measure: measureIdle, missing: missingForIdle, isLong: true }],
   ["workers", { measure: measureWorkers, missing: missingForWorkers, isLong: true }],
   ["thousand", { measure: measureThousand, missing: missingForThousand, isLong: true }],
+  ["restarts", { measure: measureRestarts, missing: missingForThousand, isLong: true }],
   ["sharing", { measure: measureSharing, missing: missingForSharing }],
   ["sharing-model", { measure: measureSharingModel }],
   ["growth", { measure: measureGrowth, missing: missingForGrowth }],
   ["memory", { measure: measureMemory, missing: missingForMemory, isLong: true }],
 ]);
-const USAGE = `usage: npm run bench [-- --only ${[...parts.keys()].join()}] [--subjects NAME,NAME] [--rounds COUNT] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--megabits RATE] [--images COUNT] [--networks] [--replicas COUNT] [--computing COUNT] [--quick] [--json]`;
+const USAGE = `usage: npm run bench [-- --only ${[...parts.keys()].join()}] [--subjects NAME,NAME] [--rounds COUNT] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--megabits RATE] [--images COUNT] [--networks] [--replicas COUNT] [--computing COUNT] [--steal PERCENT] [--quick] [--json]`;
 const usualParts = [...parts].flatMap(([name, { isLong }]) => (isLong === true ? [] : [name]));
 
 function parse() {
@@ -124,6 +126,7 @@ function parse() {
       networks: { type: "boolean", default: false },
       replicas: { type: "string" },
       computing: { type: "string" },
+      steal: { type: "string" },
       quick: { type: "boolean", default: false },
       json: { type: "boolean", default: false },
     },
@@ -133,15 +136,7 @@ function parse() {
   if (unknown !== undefined) throw new RangeError(`--only does not know "${unknown}"`);
   const rounds = countOf("--rounds", values.rounds ?? "5");
   const optional = (
-    name:
-      | "agents"
-      | "killed"
-      | "rest"
-      | "megabytes"
-      | "megabits"
-      | "images"
-      | "replicas"
-      | "computing",
+    name: Exclude<keyof typeof values, "only" | "subjects" | "networks" | "quick" | "json">,
   ): number | undefined =>
     values[name] === undefined ? undefined : countOf(`--${name}`, values[name]);
   const sizes = {
@@ -153,10 +148,12 @@ function parse() {
     images: optional("images"),
     replicas: optional("replicas"),
     computing: optional("computing"),
+    stolenPercent: optional("steal"),
     hasNetworks: values.networks,
     subjects: values.subjects?.split(","),
     restarts: values.rounds === undefined ? undefined : rounds,
   };
+  if ((sizes.stolenPercent ?? 0) >= 100) throw new RangeError("--steal takes a number below 100");
   return { only, rounds, sizes, quick: values.quick, json: values.json };
 }
 

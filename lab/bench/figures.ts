@@ -61,8 +61,13 @@ export interface PartOptions {
   readonly replicas?: number | undefined;
   /** With networks, the workers of `thousand` that compute kernel rules. Default: all. */
   readonly computing?: number | undefined;
-  /** How often `thousand` restarts all managers: `rounds` if the user gave it. Default: 1. */
+  /**
+   * How often `thousand` (default: 1) and `restarts` (default: 3) restart all managers: `rounds` if
+   * the user gave it.
+   */
   readonly restarts?: number | undefined;
+  /** The share of the CPU time that both take away while managers fail. Default: none. */
+  readonly stolenPercent?: number | undefined;
   /**
    * For how long `workers` and `host` (default: 120) and `thousand` (default: 600) measure a swarm
    * at rest.

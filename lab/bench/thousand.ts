@@ -4,7 +4,7 @@ import { messageOf } from "@waggle/node/internal";
 import { missingForHosts } from "@waggle/test-hosts";
 import type { PartOptions, Report } from "./figures.ts";
 import { type Costs, sum } from "./thousand/cost.ts";
-import { failManagers } from "./thousand/fail-managers.ts";
+import { killLeader, restartManagers } from "./thousand/fail-managers.ts";
 import { availableMemory, guard } from "./thousand/guard.ts";
 import { startLargeService, startWeb, updateServices } from "./thousand/services.ts";
 import { Steps, type Work } from "./thousand/steps.ts";
@@ -36,18 +36,43 @@ export function missingForThousand({ hasNetworks = false }: PartOptions): string
  * Whole nodes, many in each process, join, start all their tasks at once, rest, and lose some of
  * their number. Then the managers fail. With networks, a rolling update follows the rest.
  */
-export async function measureThousand(options: PartOptions): Promise<Report> {
-  const { agents, isQuick, hasNetworks = false, say } = options;
-  const workers = agents ?? (isQuick ? 20 : 1_000);
-  const killed = options.killed ?? Math.ceil(workers / 10);
-  const { computing = workers } = options;
+export function measureThousand(options: PartOptions): Promise<Report> {
+  const { killed = Math.ceil(workerCount(options) / 10) } = options;
+  return measure("thousand", { ...options, killed }, runSteps);
+}
+
+/** The same nodes join and start their tasks. Then all managers restart several times. */
+export function measureRestarts(options: PartOptions): Promise<Report> {
+  return measure("restarts", { ...options, killed: 0, hasNetworks: false }, runRestarts);
+}
+
+function workerCount({ agents, isQuick }: PartOptions): number {
+  return agents ?? (isQuick ? 20 : 1_000);
+}
+
+async function measure(
+  part: string,
+  options: PartOptions & { readonly killed: number },
+  run: typeof runSteps,
+): Promise<Report> {
+  const workers = workerCount(options);
+  const { killed, computing = workers, hasNetworks = false, say } = options;
   await using opened = new AsyncDisposableStack();
   say(`starting ${MANAGERS} managers and ${workers} workers`);
   const swarm = await CrowdedSwarm.start({ workers, killed, hasNetworks, computing }, opened);
   const { figures, rows, note } = takeNotes(say);
-  await Promise.race([runSteps(swarm, new Steps(swarm, note), options), guard(swarm, opened)]);
+  await Promise.race([run(swarm, new Steps(swarm, note), options), guard(swarm, opened)]);
   const title = `${workers} whole nodes${hasNetworks ? " with networks" : ""}:`;
-  return { rows: [title, ...rows], json: { thousand: figures } };
+  return { rows: [title, ...rows], json: { [part]: figures } };
+}
+
+async function runRestarts(swarm: CrowdedSwarm, steps: Steps, options: PartOptions): Promise<void> {
+  const { say, isQuick, replicas = swarm.living.length, restarts = 3, stolenPercent = 0 } = options;
+  const { restSeconds = isQuick ? 1 : 20 } = options;
+  await swarm.join(say);
+  await swarm.runService(replicas, replicas);
+  await steps.run("rest", () => sleep(restSeconds * 1_000));
+  await restartManagers({ swarm, steps, restSeconds, stolenPercent }, restarts);
 }
 
 async function runSteps(swarm: CrowdedSwarm, steps: Steps, options: PartOptions): Promise<void> {
@@ -105,7 +130,9 @@ async function runSteps(swarm: CrowdedSwarm, steps: Steps, options: PartOptions)
     await Promise.all([replace(), known]);
     await swarm.untilQuiet();
   });
-  await failManagers(swarm, steps, { restSeconds, rounds: options.restarts ?? 1 });
+  const failures = { swarm, steps, restSeconds, stolenPercent: options.stolenPercent ?? 0 };
+  await killLeader(failures);
+  await restartManagers(failures, options.restarts ?? 1);
 }
 
 async function update({ swarm, steps, step, replicas }: Script, atRest: Costs): Promise<void> {

@@ -1,38 +1,29 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Machine } from "@waggle/local-swarm/testing";
 import { median } from "../figures.ts";
+import { stealCpu } from "./steal-cpu.ts";
 import type { Steps } from "./steps.ts";
 import type { CrowdedSwarm } from "./swarm.ts";
 
-/**
- * Kills the leader. When the swarm has recovered, it kills the other managers too, and starts all
- * again. It repeats that restart `rounds` times in all.
- */
-export async function failManagers(
-  swarm: CrowdedSwarm,
-  steps: Steps,
-  { restSeconds, rounds }: { readonly restSeconds: number; readonly rounds: number },
-): Promise<void> {
-  const step = async (name: string, fail: () => Promise<void>): Promise<void> => {
-    let term = 0;
-    await steps.run(name, async (reached) => {
-      await fail();
-      await swarm.leader();
-      reached("a manager leads");
-      term = await swarm.term();
-      await swarm.untilConnected();
-      reached("all have a session");
-      // A wrong verdict may come later.
-      await sleep(restSeconds * 1_000);
-    });
-    steps.note(`${name}: further elections`, String((await swarm.term()) - term));
-  };
+interface Failures {
+  readonly swarm: CrowdedSwarm;
+  readonly steps: Steps;
+  readonly restSeconds: number;
+  /** The share of the CPU time that is taken away from each failure to the end of its rest. */
+  readonly stolenPercent: number;
+}
 
-  const leader = await swarm.leader();
-  await step("the leader is killed", () => kill(leader));
+export async function killLeader(failures: Failures): Promise<void> {
+  const leader = await failures.swarm.leader();
+  await recover(failures, "the leader is killed", () => kill(leader));
+}
+
+/** Kills the managers that run, and starts all again, `rounds` times. */
+export async function restartManagers(failures: Failures, rounds: number): Promise<void> {
+  const { swarm, steps } = failures;
   for (let round = 1; round <= rounds; round += 1) {
     const name = rounds === 1 ? "all managers restart" : `all managers restart (${round})`;
-    await step(name, async () => {
+    await recover(failures, name, async () => {
       await Promise.all(swarm.managers.filter(({ node }) => node.isRunning).map(kill));
       await Promise.all(swarm.managers.map(({ node }) => node.start()));
     });
@@ -42,6 +33,23 @@ export async function failManagers(
     steps.note(`${name}: sent in each new session`, figure);
   }
   await swarm.untilReady();
+}
+
+async function recover(failures: Failures, name: string, fail: () => Promise<void>): Promise<void> {
+  const { swarm, steps, restSeconds, stolenPercent } = failures;
+  let term = 0;
+  await steps.run(name, async (reached) => {
+    await using _stealing = stealCpu(swarm, stolenPercent);
+    await fail();
+    await swarm.leader();
+    reached("a manager leads");
+    term = await swarm.term();
+    await swarm.untilConnected();
+    reached("all have a session");
+    // A wrong verdict may come later.
+    await sleep(restSeconds * 1_000);
+  });
+  steps.note(`${name}: further elections`, String((await swarm.term()) - term));
 }
 
 async function kill({ node }: Machine): Promise<void> {

@@ -63,7 +63,7 @@ export class CrowdedSwarm extends WatchedSwarm {
     const others = Math.ceil(staying / CROWD_NODES_MAX);
     // The last process has those that are killed.
     const counts = Array.from({ length: others }, (_, at) => Math.floor((staying + at) / others));
-    counts.push(killed);
+    if (killed > 0) counts.push(killed);
     const wholeHosts = hasNetworks ? WHOLE_HOSTS : 0;
     const swarm = await HostSwarm.create({
       ...{ managers: MANAGERS, workers: wholeHosts, program: installNode },
