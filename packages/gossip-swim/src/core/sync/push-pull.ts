@@ -3,8 +3,12 @@ import type { Context } from "../context.ts";
 import type { Slot } from "../members/directory.ts";
 import type { Membership } from "../members/membership.ts";
 import { noBytes } from "../../codec/bytes.ts";
-import { stateEntryBytes, streamHeaderBytes } from "../../limits.ts";
+import { smallClusterMembersMax, stateEntryBytes, streamHeaderBytes } from "../../limits.ts";
+import { sendToDistributor } from "../dissemination/batches.ts";
 import { toMember } from "../members/announcement.ts";
+
+/** A node that knows at most this share of the members in a peer's state is catching up. */
+const CATCHING_UP_SHARE_MAX = 1 / 8;
 
 /** Returns this node's state: all members or the matching ones, the local one first. */
 export function stateMessage(
@@ -51,11 +55,13 @@ function bytesOf({ announcement: { name, meta } }: StateEntry): number {
 /**
  * Merges a peer's state. Returns false if the application refuses the join, or if the peer is this
  * node.
+ * @param knownBefore - The number of members that this node knew when the exchange began.
  */
 export function mergeState(
   ctx: Context,
   membership: Membership,
   message: PushPullMessage,
+  knownBefore: number = ctx.roster.size,
 ): boolean {
   const { hooks, localName } = ctx;
   const { entries, isJoin, userState } = message;
@@ -64,9 +70,39 @@ export function mergeState(
     if (!hooks.mayMerge(members)) return false;
   }
   for (const entry of entries) membership.merge(entry);
+  if (hasCaughtUp(ctx, entries, knownBefore)) dropRumours(ctx, entries);
   if (userState.length > 0) hooks.mergeUserState?.(userState, isJoin);
   // Detect an exchange with this node itself: nodes of this package list themselves first. Other
   // implementations may list this node first by chance, but they drop its extensions.
   const [first] = entries;
   return first?.announcement.name !== localName || first.announcement.extensions === 0;
+}
+
+/**
+ * Whether this node has just learned most of a large cluster. The members that it knew must belong
+ * to that cluster too. Otherwise two clusters merge, and only this node can tell its own.
+ */
+function hasCaughtUp(ctx: Context, entries: readonly StateEntry[], knownBefore: number): boolean {
+  const { roster, localName } = ctx;
+  if (entries.length <= smallClusterMembersMax) return false;
+  if (knownBefore === 1) return true;
+  if (knownBefore > entries.length * CATCHING_UP_SHARE_MAX) return false;
+  const listed = entries.filter(
+    ({ announcement: { name } }) => name !== localName && roster.find(name) !== undefined,
+  );
+  return listed.length === roster.size - 1;
+}
+
+/**
+ * Cancels the broadcasts queued by catching up with a large cluster, after a join or a restart.
+ * Nearly all others know these members. Spreading them would send each member the whole list again,
+ * take minutes, and delay real updates.
+ */
+function dropRumours(ctx: Context, entries: readonly StateEntry[]): void {
+  for (const { announcement, state } of entries) {
+    if (state === "alive" && announcement.name !== ctx.localName) {
+      ctx.cancelBroadcast(announcement.name);
+    }
+  }
+  sendToDistributor(ctx, ctx.localName);
 }

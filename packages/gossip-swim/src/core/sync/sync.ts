@@ -138,28 +138,10 @@ export class Sync {
   /** Exchanges the whole state with an address. */
   #request(to: Address, isJoin: boolean): StreamId | undefined {
     const request = stateMessage(this.#ctx, { isJoin });
-    const isNewcomer = request.entries.length === 1;
-    const onAnswer = (answer: StreamMessage | undefined): boolean => {
-      if (answer?.type !== "push-pull") return false;
-      const isMerged = mergeState(this.#ctx, this.#membership, answer);
-      if (isNewcomer && answer.entries.length > smallClusterMembersMax) this.#dropRumours(answer);
-      return isMerged;
-    };
+    const knownBefore = this.#ctx.roster.size;
+    const onAnswer = (answer: StreamMessage | undefined): boolean =>
+      answer?.type === "push-pull" && mergeState(this.#ctx, this.#membership, answer, knownBefore);
     return this.#streams.open(to, request, { onAnswer });
-  }
-
-  /**
-   * Cancels the broadcasts queued by joining a large cluster. Only the joining node lacked these
-   * members; gossiping them would take minutes and delay real updates.
-   */
-  #dropRumours({ entries }: PushPullMessage): void {
-    const { localName } = this.#ctx;
-    for (const { announcement, state } of entries) {
-      if (state === "alive" && announcement.name !== localName) {
-        this.#ctx.cancelBroadcast(announcement.name);
-      }
-    }
-    sendToDistributor(this.#ctx, localName);
   }
 
   #compare(to: Address): void {

@@ -136,3 +136,16 @@ test.each([
   // Its own announcement is the one more.
   expect(node.core.counts().queued).toBe(given.passedOn + 1);
 });
+
+test.each([
+  { knows: 3, spreads: false },
+  { knows: 100, spreads: true },
+])("a node that knows $knows of 200 members spreads the others: $spreads", ({ knows, spreads }) => {
+  const members = Array.from({ length: 200 }, (_, at) => `m${at}`);
+  const known = members.slice(0, knows).map((name) => says(name));
+  const node = setup(quiet, { known });
+  node.stream(pushPull(...members.map((name) => held("alive", name))));
+  expect(node.core.counts().members.alive).toBe(201);
+  // Its own announcement is queued in any case.
+  expect(node.core.counts().queued).toBe(spreads ? 1 + 200 - knows : 1);
+});
