@@ -32,6 +32,19 @@ export interface ResolvedCredentials {
 /** Object identifier 2.5.29.14, encoded: subject key identifier. */
 const subjectKeyIdentifier = Buffer.from("0603551d0e", "hex");
 
+/**
+ * The groups that a dialer offers for the key exchange. It makes a key only for the first one,
+ * which every node selects, and which also resists quantum computers. By default, Node makes an
+ * unused key for P-384 too, which takes four times as long.
+ */
+const DIAL_GROUPS = "?X25519MLKEM768:?X25519:P-256:P-384:P-521";
+
+/** Whether OpenSSL knows `DIAL_GROUPS`. Node can be built with the system's older one. */
+function hasDialGroups(): boolean {
+  const [major = 0, minor = 0] = process.versions.openssl.split(".").map(Number);
+  return major > 3 || (major === 3 && minor >= 5);
+}
+
 /** @throws TransportError `invalid-argument`. */
 export function resolveCredentials(credentials: TlsCredentials): ResolvedCredentials {
   requireArray((credentials as TlsCredentials | undefined)?.roots, "credentials.roots");
@@ -50,7 +63,10 @@ export function resolveCredentials(credentials: TlsCredentials): ResolvedCredent
     secureOptions: constants.SSL_OP_NO_TICKET,
   };
   try {
-    const context = createSecureContext(contextOptions);
+    const context = createSecureContext({
+      ...contextOptions,
+      ...(hasDialGroups() && { ecdhCurve: DIAL_GROUPS }),
+    });
     return { contextOptions, context, roots, hasCertificate: certificate !== undefined };
   } catch (error) {
     throw invalid("the certificate or its key cannot be read, or they do not match", error);
