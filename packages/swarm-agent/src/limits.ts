@@ -34,7 +34,7 @@ export const STATUSES_PER_REPORT_MAX = 500;
  */
 export const REPORTS_IN_FLIGHT_MAX = 4;
 
-/** Longest delay between attempts, unless they time out in a swarm of hundreds. */
+/** Longest delay between attempts, unless they fail slowly in a swarm of hundreds. */
 export const SESSION_BACKOFF_MS_MAX = 8_000;
 
 /**
@@ -142,8 +142,8 @@ export const LOG_LINE_BYTES_MAX: number = 1024 * 1024;
 export const GRACE_PERIOD_MS_MAX: number = 24 * 60 * 60 * 1000;
 
 /**
- * Longest delay after attempts that timed out, per node of the swarm and in total. The leader waits
- * longer than that for the next agent.
+ * Longest delay after attempts that failed slowly, per node of the swarm and in total. The leader
+ * waits longer than that for the next agent.
  */
 export const OVERLOAD_BACKOFF_MS_PER_NODE = 20;
 export const OVERLOAD_BACKOFF_MS_MAX = 48_000;

@@ -88,8 +88,7 @@ export function serveManager(options: ServeManagerOptions): ManagerService {
       serveAttachments(connection, peer, { store, control: manager.control, clock }),
     [PROTOCOLS.join.name]: (connection) => void serveJoin(connection),
   });
-  // Without a leader, no session can open, and handshakes would delay the election.
-  network.admitSessionsWhile(() => raft.status().leader !== undefined);
+  network.admitSessionsWhile(() => manager.isReadyForSessions());
   const useKeys = (): void => network.setJoinSecrets(cluster()?.joinSecrets);
   const unsubscribe = store.subscribe(({ changes, restored }) => {
     if (restored || changes.some(({ object }) => object.kind === "cluster")) useKeys();

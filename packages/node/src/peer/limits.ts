@@ -19,6 +19,14 @@ export const STREAM_MESSAGES_MAX = 256;
 export const DIAL_TIMEOUT_MS = 3_000;
 
 /**
+ * Time for which an agent of a large swarm waits for its handshake at a busy manager, and the
+ * additional time per node. Then it is told when to return. An agent gives up after 5 s, and 5 ms
+ * per node, so each handshake that begins has time to end.
+ */
+export const SESSION_QUEUE_MS = 2_000;
+export const SESSION_QUEUE_MS_PER_NODE = 4;
+
+/**
  * Connections for `exec`, `cp` and `port-forward`, or for logs, that a manager opens to one node at
  * the same time. Others wait for their turn.
  */

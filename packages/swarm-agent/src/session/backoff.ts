@@ -81,7 +81,8 @@ export class ReconnectPacer {
     const delayMs = reconnectDelayMs(this.#failures, this.#random, longestMs);
     // Anyone on the path can forge the manager's time, so it may do no more than a reset could.
     const askedMs = outcome?.kind === "lost" ? outcome.retryAfterMs : undefined;
-    const isSlow = askedMs === undefined && durationMs >= SLOW_ATTEMPT_MS;
+    // A manager that asks for less is not overloaded. It waits for a leader.
+    const isSlow = durationMs >= SLOW_ATTEMPT_MS && (askedMs ?? Infinity) >= SESSION_BACKOFF_MS_MAX;
     return Math.max(
       spreadMs + delayMs,
       Math.min(askedMs ?? 0, SESSION_BACKOFF_MS_MAX),
@@ -90,9 +91,8 @@ export class ReconnectPacer {
   }
 
   /**
-   * The shortest pause in a large swarm. It doubles with each slow failure, because a manager can
-   * be too busy to turn nodes away. If attempts arrived faster than their handshakes complete, all
-   * would time out, and the overload would persist.
+   * The shortest pause in a large swarm. It doubles with each slow failure. Attempts at a fixed
+   * rate could take all the CPU time that handshakes need, and the overload would persist.
    */
   #largeSwarmGapMs(swarmSize: number, isSlow: boolean): number {
     if (swarmSize <= SMALL_SWARM_NODES_MAX) return 0;

@@ -43,11 +43,16 @@ export class LogWatch {
       if (event.type === "failed") {
         this.#shed("the log of this manager has failed");
         this.stop();
-      } else if (this.#isShedding) {
+      } else if (this.#isShedding || !this.isCurrent) {
         void this.#read();
       }
     });
     this.#schedule();
+  }
+
+  /** Whether no read barrier is overdue. The one of the latest check may still be under way. */
+  get isCurrent(): boolean {
+    return this.#misses <= 1 && !this.#isShedding;
   }
 
   stop(): void {

@@ -33,6 +33,11 @@ export interface Manager {
    */
   acceptSession(channel: SessionChannel, peer?: SessionPeer): void;
   /**
+   * Whether this manager has a leader, and keeps up with its log. Otherwise a new session would not
+   * open soon, and its handshake would take the CPU time that Raft needs.
+   */
+  isReadyForSessions(): boolean;
+  /**
    * Handles a call that another manager made with its {@link ManagerChannels}.
    * @throws ControlError
    */
@@ -108,6 +113,7 @@ export function createManager(options: ManagerOptions): Manager {
     joins,
     certificates,
     acceptSession: (channel, peer) => dispatcher.accept(channel, peer),
+    isReadyForSessions: () => raft.status().leader !== undefined && logWatch.isCurrent,
     answer,
     initialised: (signal) => untilInitialised(store, signal),
     hasLeader: () => raft.status().leader !== undefined,

@@ -44,7 +44,7 @@ async function setup() {
     barrier = new Promise((resolve) => (pass = resolve));
     return pass;
   };
-  return { clock, raft, gossip, agent, connect, stall };
+  return { manager, clock, raft, gossip, agent, connect, stall };
 }
 
 test("a manager that follows the log sends a heartbeat every 5 s", async () => {
@@ -76,6 +76,20 @@ test.each([
   pass();
   await settle();
   expect((await connect()).take()[0]?.type).toBe("accepted");
+});
+
+test("a manager that falls behind is not ready for more sessions, and keeps those it has", async () => {
+  const { manager, clock, agent, stall } = await setup();
+  const pass = stall(2);
+  await clock.advance(1_500);
+  expect(manager.isReadyForSessions()).toBe(true);
+  await clock.advance(1_000);
+  expect(manager.isReadyForSessions()).toBe(false);
+  pass();
+  await settle();
+  expect([manager.isReadyForSessions(), agent.state]).toEqual([true, "open"]);
+  stall(undefined);
+  expect(manager.isReadyForSessions()).toBe(false);
 });
 
 test("elections close no session", async () => {

@@ -6,9 +6,9 @@ import type { ResolvedCredentials } from "./credentials.ts";
 import { closedByPeer, HandshakeLimiter } from "./handshake-limiter.ts";
 import { HeldHello } from "./held-hello.ts";
 import { HANDSHAKE_SLOT_MS_MAX } from "./limits.ts";
-import { LowPriorityGate, RETRY_AFTER_MS_MIN } from "./low-priority-gate.ts";
+import type { LowPriorityGate } from "./low-priority-gate.ts";
 import type { TlsSettings } from "./options.ts";
-import { busyError, encodeRetryAlert, priorityIn } from "./priority.ts";
+import { encodeRetryAlert, priorityIn } from "./priority.ts";
 
 /**
  * The name of this transport in the TLS handshake (ALPN). The protocol of the application follows
@@ -25,14 +25,14 @@ export class TlsAcceptor {
    * handshakes at the same time.
    */
   readonly #certificateLimiter: HandshakeLimiter;
-  readonly #lowPriority = new LowPriorityGate();
   readonly #timeoutMs: number;
   readonly #pending = new Map<string, (socket: TLSSocket) => void>();
 
   constructor(credentials: ResolvedCredentials, settings: TlsSettings) {
-    const { concurrentHandshakesMax } = settings;
-    this.#limiter = new HandshakeLimiter(concurrentHandshakesMax, HANDSHAKE_SLOT_MS_MAX);
-    this.#certificateLimiter = new HandshakeLimiter(concurrentHandshakesMax, HANDSHAKE_SLOT_MS_MAX);
+    const slots = (): number => settings.concurrentHandshakesMax;
+    const slotMs = (): number => HANDSHAKE_SLOT_MS_MAX;
+    this.#limiter = new HandshakeLimiter(slots, slotMs);
+    this.#certificateLimiter = new HandshakeLimiter(slots, slotMs);
     this.#timeoutMs = settings.node.handshakeTimeoutMs;
     // This server does not listen. It gets the sockets of the TCP listeners.
     this.#server = createServer({
@@ -59,7 +59,7 @@ export class TlsAcceptor {
    * Waits for a handshake slot, then performs the handshake. If it rejects, the caller destroys the
    * socket.
    */
-  async secure(socket: Socket, isReady: () => boolean): Promise<TLSSocket> {
+  async secure(socket: Socket, lowPriority: LowPriorityGate): Promise<TLSSocket> {
     if ((await readFirstByte(socket, this.#timeoutMs)) !== TLS_HANDSHAKE_BYTE) {
       throw new TransportError("protocol", "the peer does not use TLS");
     }
@@ -67,8 +67,7 @@ export class TlsAcceptor {
     const priority = priorityIn(hello.bytes);
     if (priority !== "low") return this.#secureInTurn(socket, hello, priority === "high");
     try {
-      if (!isReady()) throw busyError(RETRY_AFTER_MS_MIN);
-      return await this.#lowPriority.pass(socket, () => this.#secureInTurn(socket, hello, false));
+      return await lowPriority.pass(socket, () => this.#secureInTurn(socket, hello, false));
     } catch (error) {
       const retryAfterMs = isTransportError(error) ? error.retryAfterMs : undefined;
       if (retryAfterMs !== undefined) socket.write(encodeRetryAlert(retryAfterMs));

@@ -4,6 +4,8 @@ import { FairQueue } from "../internal/fair-queue.ts";
 
 /** A socket that waits for a slot. */
 interface Waiter {
+  /** By `performance.now()`. */
+  readonly sinceMs: number;
   readonly admit: () => void;
   readonly reject: (error: TransportError) => void;
 }
@@ -16,13 +18,17 @@ interface Waiter {
 export class HandshakeLimiter {
   readonly #ordinary = new FairQueue<Waiter>();
   readonly #urgent = new FairQueue<Waiter>();
-  readonly #slotMs: number;
-  #free: number;
+  readonly #slots: () => number;
+  readonly #slotMs: () => number;
+  #used = 0;
   #isUrgentNext = true;
 
-  /** @param slotMs - The time after which a slot is released automatically. */
-  constructor(concurrentMax: number, slotMs: number) {
-    this.#free = concurrentMax;
+  /**
+   * @param slots - Returns the number of slots. If it rises, call `admit`.
+   * @param slotMs - Returns the time after which a slot is released automatically.
+   */
+  constructor(slots: () => number, slotMs: () => number) {
+    this.#slots = slots;
     this.#slotMs = slotMs;
   }
 
@@ -39,7 +45,7 @@ export class HandshakeLimiter {
     { isUrgent = false }: { isUrgent?: boolean } = {},
   ): Promise<() => void> {
     if (socket.destroyed) throw closedByPeer();
-    if (this.#free > 0) this.#free -= 1;
+    if (this.waiting === 0 && this.#used < this.#slots()) this.#used += 1;
     else await this.#wait(socket, isUrgent ? this.#urgent : this.#ordinary);
     let ended = false;
     const end = (): void => {
@@ -47,9 +53,12 @@ export class HandshakeLimiter {
       ended = true;
       clearTimeout(timer);
       // Let pending events run before the next handshake gets the slot.
-      setImmediate(() => this.#pass());
+      setImmediate(() => {
+        this.#used -= 1;
+        this.admit();
+      });
     };
-    const timer = setTimeout(end, this.#slotMs);
+    const timer = setTimeout(end, this.#slotMs());
     return end;
   }
 
@@ -63,9 +72,30 @@ export class HandshakeLimiter {
     return waiter !== undefined;
   }
 
+  /** Rejects the oldest ordinary waiter if it has waited for `waitMs`. Returns whether it has. */
+  evictOverdue(waitMs: number, createError: () => TransportError): boolean {
+    const [oldest] = this.#ordinary;
+    if (oldest === undefined || performance.now() - oldest.sinceMs < waitMs) return false;
+    this.#ordinary.delete(oldest);
+    oldest.reject(createError());
+    return true;
+  }
+
+  /** Gives the free slots to waiters. */
+  admit(): void {
+    while (this.waiting > 0 && this.#used < this.#slots()) {
+      const waiter = this.#isUrgentNext
+        ? (this.#urgent.takeNext() ?? this.#ordinary.takeNext())
+        : (this.#ordinary.takeNext() ?? this.#urgent.takeNext());
+      this.#isUrgentNext = !this.#isUrgentNext;
+      this.#used += 1;
+      waiter?.admit();
+    }
+  }
+
   async #wait(socket: Socket, queue: FairQueue<Waiter>): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<undefined>();
-    const waiter = { admit: () => resolve(undefined), reject };
+    const waiter = { sinceMs: performance.now(), admit: () => resolve(undefined), reject };
     const onClose = (): void => {
       queue.delete(waiter);
       reject(closedByPeer());
@@ -73,15 +103,6 @@ export class HandshakeLimiter {
     queue.add(socket.remoteAddress ?? "", waiter);
     socket.once("close", onClose);
     await promise.finally(() => socket.off("close", onClose));
-  }
-
-  #pass(): void {
-    const waiter = this.#isUrgentNext
-      ? (this.#urgent.takeNext() ?? this.#ordinary.takeNext())
-      : (this.#ordinary.takeNext() ?? this.#urgent.takeNext());
-    this.#isUrgentNext = !this.#isUrgentNext;
-    if (waiter === undefined) this.#free += 1;
-    else waiter.admit();
   }
 }
 

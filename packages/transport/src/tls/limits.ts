@@ -25,17 +25,42 @@ export const CONCURRENT_HANDSHAKES_MAX_DEFAULT = 8;
  */
 export const HANDSHAKE_SLOT_MS_MAX = 20;
 
-/** Handshakes with dialers of low priority that are in progress at the same time. */
+/**
+ * Handshakes with dialers of low priority that are in progress at the same time. The number starts
+ * at the minimum.
+ */
+export const LOW_PRIORITY_HANDSHAKES_MIN = 4;
 export const LOW_PRIORITY_HANDSHAKES_MAX = 32;
 
-/** Time after which such a handshake no longer counts as in progress, in milliseconds. */
-export const LOW_PRIORITY_SLOT_MS_MAX = 500;
+/**
+ * Each such handshake that takes longer lowers that number by one, and each other one raises it, in
+ * milliseconds. It is above the round trip of a satellite link, and far below the timeouts.
+ */
+export const LOW_PRIORITY_SLOW_HANDSHAKE_MS = 800;
 
 /**
- * Dialers of low priority that wait for their handshake, for about 2 s at most. Further ones are
- * told when to try again.
+ * Time after which such a handshake no longer counts as in progress, in milliseconds. It grows
+ * while peers with a valid certificate take long for theirs.
  */
-export const LOW_PRIORITY_WAITING_MAX = 128;
+export const LOW_PRIORITY_SLOT_MS_MIN = 500;
+
+/**
+ * The share of a listener's incomplete handshakes that waiting dialers of low priority may take.
+ * Further ones are told when to try again.
+ */
+export const LOW_PRIORITY_PENDING_SHARE_MAX = 0.75;
+
+/**
+ * Default for how long a dialer of low priority waits for its handshake, in milliseconds. Then it
+ * is told when to try again.
+ */
+export const LOW_PRIORITY_WAIT_MS_DEFAULT = 2_000;
+
+/**
+ * While a listener is not ready, such a dialer waits at most this time for each one that waits, in
+ * milliseconds. So a few are turned away soon, and thousands slowly.
+ */
+export const UNREADY_WAIT_MS_PER_DIALER = 25;
 
 /** The longest `retryAfterMs` that a listener can send, or anyone who forges its answer. */
 export const RETRY_AFTER_MS_MAX = 8_000;

@@ -56,8 +56,14 @@ export interface TlsListenOptions extends Omit<ListenOptions, "onConnection"> {
   readonly onConnection: (connection: TlsConnection) => void;
   /** Authorizes dialers. Default: the transport's. */
   readonly authorize?: AuthorizePeer;
-  /** While it returns false, dialers of low priority are told to try again. Default: ready. */
+  /** While it returns false, dialers of low priority get no handshake. Default: ready. */
   readonly isReady?: () => boolean;
+  /**
+   * Returns how long a dialer of low priority waits for its handshake before it is told to try
+   * again, in milliseconds. The dialers' own timeout must leave time for the handshake after that.
+   * Default 2,000.
+   */
+  readonly lowPriorityWaitMs?: () => number;
 }
 
 /** Options with all defaults filled in, without credentials. */

@@ -15,6 +15,8 @@ import type {
 import { ALPN_NAME, TlsAcceptor } from "./acceptor.ts";
 import { TlsNodeConnection } from "./connection.ts";
 import type { ResolvedCredentials } from "./credentials.ts";
+import { LOW_PRIORITY_WAIT_MS_DEFAULT } from "./limits.ts";
+import { LowPriorityGate } from "./low-priority-gate.ts";
 import type { TlsDialOptions, TlsListenOptions, TlsSettings } from "./options.ts";
 import { type AuthorizePeer, runAuthorize, readPeer, refusalOf, type TlsPeer } from "./peer.ts";
 import { busyError, PRIORITY_NAMES, retryAfterMsIn } from "./priority.ts";
@@ -87,15 +89,19 @@ export class TlsSocketLayer implements SocketLayer<TlsNodeConnection> {
   }
 
   listener(
-    options: Pick<TlsListenOptions, "address" | "authorize" | "isReady">,
+    options: Pick<TlsListenOptions, "address" | "authorize" | "isReady" | "lowPriorityWaitMs">,
   ): ListenLayer<TlsNodeConnection> {
     const { authorize = this.#authorize, isReady = () => true } = options;
+    const { lowPriorityWaitMs: waitMs = () => LOW_PRIORITY_WAIT_MS_DEFAULT } = options;
     requireType(authorize, "authorize", "function");
     requireType(isReady, "isReady", "function");
+    requireType(waitMs, "lowPriorityWaitMs", "function");
+    const { pendingHandshakesMax } = this.#settings.node;
+    const lowPriority = new LowPriorityGate({ isReady, waitMs, pendingHandshakesMax });
     const acceptor = (this.#acceptor ??= new TlsAcceptor(this.#credentials, this.#settings));
     return {
       kind: "tls",
-      secure: (socket) => acceptor.secure(socket, isReady),
+      secure: (socket) => acceptor.secure(socket, lowPriority),
       identify: (socket): CreateConnection<TlsNodeConnection> => {
         const peer = readPeer(tlsSocket(socket), this.#credentials.roots);
         return (framed, settings, protocol) => {

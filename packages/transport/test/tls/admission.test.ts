@@ -3,7 +3,7 @@ import { type AddressInfo, connect, createServer, Socket } from "node:net";
 import { expect, test } from "vitest";
 import { HandshakeLimiter } from "../../src/tls/handshake-limiter.ts";
 import type { DialPriority } from "../../src/tls/index.ts";
-import { LOW_PRIORITY_HANDSHAKES_MAX, LOW_PRIORITY_WAITING_MAX } from "../../src/tls/limits.ts";
+import { LOW_PRIORITY_HANDSHAKES_MIN } from "../../src/tls/limits.ts";
 import { LowPriorityGate } from "../../src/tls/low-priority-gate.ts";
 import { encodeRetryAlert } from "../../src/tls/priority.ts";
 import { HOST } from "../host.ts";
@@ -42,6 +42,16 @@ test("a dialer that has closed its connection gets no handshake", async () => {
   expect(socket.bytesRead).toBe(0);
 });
 
+test("a dialer makes one key for its handshake, which resists quantum computers", async () => {
+  let hello: Buffer = Buffer.alloc(0);
+  await dialRaw("low", (socket, sent) => {
+    hello = sent;
+    socket.destroy();
+  });
+  // The extension `key_share` has 1,222 bytes: its list is one key of X25519MLKEM768.
+  expect(hello.toString("hex")).toContain("003304c604c411ec04c0");
+});
+
 test("a listener that is not ready turns away only dialers of low priority", async () => {
   let isReady = false;
   const server = transportOf(good);
@@ -70,7 +80,10 @@ test.each([
 });
 
 test("urgent dialers get every second slot, and closed ones none", async () => {
-  const limiter = new HandshakeLimiter(1, 60_000);
+  const limiter = new HandshakeLimiter(
+    () => 1,
+    () => 60_000,
+  );
   const served: string[] = [];
   const release = await limiter.acquire(socketFrom("first"));
   const turns = ["a", "closed", "b", "c", "urgent 1", "urgent 2"].map(async (name) => {
@@ -87,12 +100,14 @@ test("urgent dialers get every second slot, and closed ones none", async () => {
 });
 
 test("dialers beyond the queue are told when to return, and one address cannot fill it", async () => {
-  const gate = new LowPriorityGate();
-  const pass = (address: string) => gate.pass(socketFrom(address), () => Promise.resolve(address));
-  const room = LOW_PRIORITY_HANDSHAKES_MAX + LOW_PRIORITY_WAITING_MAX;
+  const options = { isReady: () => true, waitMs: () => 60_000, pendingHandshakesMax: 100 };
+  const gate = new LowPriorityGate(options);
+  const pass = (address: string) =>
+    gate.pass(socketFrom(address), () => Promise.resolve({ address, authorized: true }));
+  const room = LOW_PRIORITY_HANDSHAKES_MIN + 75;
   const greedy = Array.from({ length: room + 5 }, () => pass("greedy"));
   const results = await Promise.allSettled([...greedy, pass("other")]);
-  expect(results.at(-1)).toMatchObject({ value: "other" });
+  expect(results.at(-1)).toMatchObject({ value: { address: "other" } });
   expect(results.filter(({ status }) => status === "rejected")).toMatchObject(
     Array(6).fill({ reason: { retryAfterMs: 1_000 } }),
   );

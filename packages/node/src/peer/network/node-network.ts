@@ -16,7 +16,7 @@ import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import { dialsWithSharedKeys, type Identity } from "../../base/identity/identity.ts";
 import type { Random } from "../../base/platform.ts";
 import { LARGE_SWARM_NODES } from "../../base/ticks.ts";
-import { DIAL_TIMEOUT_MS } from "../limits.ts";
+import { DIAL_TIMEOUT_MS, SESSION_QUEUE_MS, SESSION_QUEUE_MS_PER_NODE } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import { exchangeGossipProofs } from "./key-proof.ts";
 import { NodePort } from "./node-port.ts";
@@ -93,6 +93,8 @@ export class NodeNetwork {
     this.#port = new NodePort(platform.network, {
       authorize: (peer, protocol) => this.#authorizeDialer(peer, protocol),
       isReady: () => this.#handlers.has(PROTOCOLS.session.name) && this.#isReadyForSessions(),
+      lowPriorityWaitMs: () =>
+        SESSION_QUEUE_MS + (this.#identity.trust?.swarmSize ?? 0) * SESSION_QUEUE_MS_PER_NODE,
       onTls: (connection) => void this.#acceptTls(connection),
       onSealed: (connection) => this.#acceptShared(connection),
       onDatagram: ({ from, data }) => {

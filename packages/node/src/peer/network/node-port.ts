@@ -19,6 +19,7 @@ import { sealedKeysOf } from "../../migrations/shared-keys.ts";
 export interface PortReceivers {
   readonly authorize: AuthorizePeer;
   readonly isReady: () => boolean;
+  readonly lowPriorityWaitMs: () => number;
   readonly onTls: (connection: TlsConnection) => void;
   readonly onSealed: (connection: Connection) => void;
   readonly onDatagram: (datagram: Datagram) => void;
@@ -65,11 +66,18 @@ export class NodePort {
 
   /** Accepts TLS from now on, and sealed connections only if `alsoSealed` is set. */
   listenWithTls(address: Address, { alsoSealed }: { readonly alsoSealed: boolean }): Promise<void> {
-    const { authorize, isReady, onTls, onSealed } = this.#receivers;
+    const { authorize, isReady, lowPriorityWaitMs, onTls, onSealed } = this.#receivers;
     return this.#serialize(async () => {
       const frameBytesMax = UNAUTHENTICATED_FRAME_BYTES_MAX;
       if (!this.#acceptsTls) {
-        await this.tls.listen({ address, authorize, isReady, frameBytesMax, onConnection: onTls });
+        await this.tls.listen({
+          address,
+          authorize,
+          isReady,
+          lowPriorityWaitMs,
+          frameBytesMax,
+          onConnection: onTls,
+        });
       }
       this.#acceptsTls = true;
       if (alsoSealed) {
