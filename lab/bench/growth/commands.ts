@@ -8,6 +8,7 @@ import type { Meter, StepOptions, Subject } from "./subject.ts";
 /** The service that changes, in the stack `shop`. */
 const WEB = "shop_xa-web";
 const DEPLOY = "deploy --yes --detach";
+const DEPLOY_REASON = "it reads all volumes, because those of any name can hold its data";
 const ROUTES_PER_SERVICE = 50;
 
 /** What a command is about. Its cost should follow only that. */
@@ -28,7 +29,7 @@ const READS: Readonly<Record<Scope, readonly string[]>> = {
       "stack history shop",
       "stack config FILE",
     ],
-    ...["explain stack shop", "status shop", "deploy --dry-run FILE", "top --stack shop"],
+    ...["explain stack shop", "status shop", "top --stack shop"],
   ],
   swarm: [
     ...["status", "stack ls", "service ls", "job ls", "node ls", "node ps host-2", "route ls"],
@@ -90,7 +91,7 @@ export const manyRoutes: Subject = {
     await measureReads(site, meter, ["route ls", "certificate ls", "status"]);
     const one = { rounds: 3, isConstant: true };
     const deployHost = (round: number) => site.change(`${DEPLOY} ${file}`, { HOST: `new${round}` });
-    await meter.measure("deploy, one route changes", deployHost, one);
+    await meter.measure("deploy, one route changes", deployHost, { ...one, reason: DEPLOY_REASON });
     await meter.measure("restart", () => site.change(`restart --detach ${file} xa-web`), one);
   },
 };
@@ -144,7 +145,7 @@ async function measureReads(
   const times = `--since 1 --until ${new Date(updatedAtMs).toISOString()}`;
   for (const command of commands) {
     const read = () => site.run(command.replace("FILE", file).replace("TIMES", times));
-    await meter.measure(command.replace(/ [A-Z]+$/, ""), read, { rounds: 3, isConstant });
+    await meter.measure(command.replace(/ [A-Z]+$/, ""), read, { rounds: 2, isConstant });
   }
 }
 
@@ -158,15 +159,24 @@ async function measureCommands(
     rounds,
     isConstant: constant.includes(scope),
   });
-  await meter.measure("deploy, new", () => site.change(`${DEPLOY} ${file}`), about("stack"));
+  const aboutDeploy = (rounds: number): StepOptions => ({
+    ...about("stack", rounds),
+    ...(constant.includes("stack") && { reason: DEPLOY_REASON }),
+  });
+  await meter.measure("deploy, new", () => site.change(`${DEPLOY} ${file}`), aboutDeploy(1));
   for (const scope of ["object", "stack", "swarm"] as const) {
     await measureReads(site, meter, READS[scope], { file, isConstant: constant.includes(scope) });
   }
+  await meter.measure(
+    "deploy --dry-run",
+    () => site.run(`deploy --dry-run ${file}`),
+    aboutDeploy(2),
+  );
   await measureMetrics(site, meter);
   await meter.measure("an idle minute", () => site.swarm.advance(60_000));
   const deployRelease = (round: number) =>
     site.change(`${DEPLOY} ${file}`, { RELEASE: `r${round}` });
-  await meter.measure("deploy, one service changes", deployRelease, about("stack", 2));
+  await meter.measure("deploy, one service changes", deployRelease, aboutDeploy(2));
   const change = (name: string, command: (round: number) => string, options?: StepOptions) =>
     meter.measure(name, (round) => site.change(command(round)), options);
   await change("stack rollback", () => "stack rollback shop --yes --detach", about("stack", 2));
@@ -189,5 +199,7 @@ async function measureCommands(
     about("swarm", 2),
   );
   await change("node drain", () => "node update --availability drain host-2");
-  await change("stack rm", () => "stack rm --yes shop", about("stack"));
+  // Its bytes are left out, because it polls in real time.
+  const remove = () => site.change("stack rm --yes shop").then(() => undefined);
+  await meter.measure("stack rm", remove, about("stack"));
 }

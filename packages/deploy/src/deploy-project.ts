@@ -16,7 +16,7 @@ import { type Deployment, createDeployment, readDeployed, repeatWhileDown } from
 import { ignoredOverrideHazards } from "./ignored-override.ts";
 import { ImageDetails } from "./images/image-details.ts";
 import { ImageRequests } from "./images/image-requests.ts";
-import type { DeployedImages } from "./images/tag-users.ts";
+import type { DeployedImages } from "./images/deployed-index.ts";
 import type { DeployOptions } from "./options.ts";
 import { readRevisionSource } from "./revision-source.ts";
 import { SecretGuard } from "./secret-files/guard.ts";

@@ -1,8 +1,8 @@
 // A database that is built `FROM` a tag would be upgraded by each builder that lacks the old base.
 // So a built service with data records the digest of its base, and keeps it until the user pulls.
 import type { ServiceSpecJson } from "@waggle/client";
+import { BASE_IMAGE_LABEL, type DeployedImages, DeployedIndex } from "./deployed-index.ts";
 import { isFromRegistry } from "./image-names.ts";
-import { BASE_IMAGE_LABEL, type DeployedImages, hasData, ownImageOf } from "./tag-users.ts";
 
 /** A service that runs the image of a build. */
 export interface BuildUser {
@@ -23,24 +23,24 @@ export interface BaseChoice {
 
 /** The bases of the builds of one deployment. */
 export class BaseChoices {
-  readonly #deployed: DeployedImages;
+  readonly #deployed: DeployedIndex;
   readonly #users: readonly BuildUser[];
   readonly #used = new Map<string, string>();
 
   constructor(deployed: DeployedImages, users: readonly BuildUser[]) {
-    this.#deployed = deployed;
+    this.#deployed = new DeployedIndex(deployed);
     this.#users = users;
   }
 
   /** @param image - The tag on which the build is based. */
   of(build: string, image: string): BaseChoice {
     const users = this.#users.filter((user) => user.build === build);
-    const owners = users.filter(({ spec }) => hasData(this.#deployed, spec));
+    const owners = users.filter(({ spec }) => this.#deployed.hasData(spec));
     return {
       hasData: owners.length > 0,
       isPulled: owners.some(({ isPulled }) => isPulled),
       kept: owners
-        .map(({ spec }) => ownImageOf(this.#deployed, { spec, image }))
+        .map(({ spec }) => this.#deployed.ownImageOf({ spec, image }))
         .find(isFromRegistry),
     };
   }
@@ -59,11 +59,12 @@ export class BaseChoices {
 
   /** A service that would go back to its earlier base, since another deployment has pulled. */
   overtakenIn(now: DeployedImages): string | undefined {
+    const current = new DeployedIndex(now);
     return this.#users.find(({ build, spec }) => {
       const image = this.#used.get(build);
       if (image === undefined) return false;
-      const wasKept = ownImageOf(this.#deployed, { spec, image }) === image;
-      return wasKept && (ownImageOf(now, { spec, image }) ?? image) !== image;
+      const wasKept = this.#deployed.ownImageOf({ spec, image }) === image;
+      return wasKept && (current.ownImageOf({ spec, image }) ?? image) !== image;
     })?.spec.Name;
   }
 }

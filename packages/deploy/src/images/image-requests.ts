@@ -5,16 +5,10 @@ import type { Source, Translation } from "@waggle/compose/stack";
 import { DeployError } from "../errors.ts";
 import type { DeployOptions } from "../options.ts";
 import { BaseChoices } from "./base-choices.ts";
+import { type DeployedImages, DeployedIndex } from "./deployed-index.ts";
 import { missingDockerfileOf } from "./build-plan.ts";
 import type { BuildSource } from "./engines.ts";
-import {
-  chooseForTag,
-  type DeployedImages,
-  hasData,
-  refreshes,
-  type TagChoice,
-  type TagUser,
-} from "./tag-users.ts";
+import { createTagChooser, refreshes, type TagChoice, type TagUser } from "./tag-users.ts";
 
 const PULL_POLICY_LABEL = "waggle.pull-policy";
 
@@ -37,7 +31,7 @@ export class ImageRequests {
   readonly sources: readonly Source[];
   readonly bases: BaseChoices;
   readonly #toSpec: Translation["toSpec"];
-  readonly #deployed: DeployedImages;
+  readonly #deployed: DeployedIndex;
   readonly #placeholders: ReadonlyMap<Source, string>;
   readonly #requests: ReadonlyMap<Use, ImageRequest>;
   readonly #uses: ReadonlyMap<string, readonly Use[]>;
@@ -49,7 +43,7 @@ export class ImageRequests {
     pull: DeployOptions["pull"] = false,
   ) {
     this.#toSpec = toSpec;
-    this.#deployed = deployed;
+    this.#deployed = new DeployedIndex(deployed);
     this.#placeholders = new Map(sources.map((source, at) => [source, `\0source ${at}`]));
     const named = new Map(Array.from(this.#placeholders, ([key, text]) => [text, namedBy(key)]));
     this.draft = toSpec(this.#placeholders);
@@ -64,14 +58,15 @@ export class ImageRequests {
       }),
     );
     // A step with the image of its service gets the same one.
-    const distinct = uses.filter(
-      (use) => use === uses.find((each) => each.spec === use.spec && each.source === use.source),
+    const distinct = [...Map.groupBy(uses, ({ spec }) => spec).values()].flatMap((own) =>
+      own.filter((use) => use === own.find(({ source }) => source === use.source)),
     );
+    const choose = createTagChooser(this.#deployed, distinct);
     this.#uses = Map.groupBy(distinct, ({ spec }) => spec.Name ?? "");
     this.#requests = new Map(
       distinct.map((use) => {
         const name = use.spec.Name ?? "";
-        return [use, { ...use.source, name, ...chooseForTag(deployed, distinct, use) }];
+        return [use, { ...use.source, name, ...choose(use) }];
       }),
     );
     const others = [...this.#placeholders].filter(([, text]) => named.get(text) === undefined);
@@ -97,10 +92,10 @@ export class ImageRequests {
    * @throws DeployError `conflict`
    */
   requireStillCurrent(now: DeployedImages): void {
-    const uses = [...this.#requests.keys()];
+    const choose = createTagChooser(new DeployedIndex(now), [...this.#requests.keys()]);
     const [, request] =
       this.#requests.entries().find(([use, { intent, current }]) => {
-        const choice = chooseForTag(now, uses, use);
+        const choice = choose(use);
         return choice.intent === "keep" && intent === "keep" && choice.current !== current;
       }) ?? [];
     const name = request?.name ?? this.bases.overtakenIn(now);
@@ -133,7 +128,7 @@ export class ImageRequests {
       if (!image.includes("@")) policy = "always";
       // With `missing`, a node would prefer its old image under the tag to the new digest.
       else if (image !== (request.current ?? image)) policy = undefined;
-    } else if (request !== undefined && !image.includes("@") && hasData(this.#deployed, Spec)) {
+    } else if (request !== undefined && !image.includes("@") && this.#deployed.hasData(Spec)) {
       // Steps and one-off commands inherit the label. Their pull would move the tag on the node.
       policy ??= "missing";
     }

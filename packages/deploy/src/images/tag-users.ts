@@ -1,24 +1,11 @@
 // Decides which services keep the image that their tag stands for. A new version of a database may
 // convert its files, so a service with data gets one only if the user asks for it.
-import type { MountJson, PinnedVolumeJson, ServiceSpecJson } from "@waggle/client";
-import { isFromRegistry, isSameTag, isUploaded } from "./image-names.ts";
-
-/** The base of a built service with data, as `TAG@DIGEST`. */
-export const BASE_IMAGE_LABEL = "waggle.base-image";
-
-/** What a stack has before a deployment. */
-export interface DeployedImages {
-  readonly services: readonly ServiceSpecJson[];
-  readonly volumes: readonly Pick<
-    PinnedVolumeJson,
-    "Name" | "Node" | "Services" | "Target" | "LastImages"
-  >[];
-}
+import type { ServiceSpecJson } from "@waggle/client";
+import type { DeployedIndex, TaggedService } from "./deployed-index.ts";
+import { isFromRegistry, tagOf } from "./image-names.ts";
 
 /** A service of the project, or one of its `pre_start` steps, with the tag that it names. */
-export interface TagUser {
-  readonly spec: ServiceSpecJson;
-  readonly image: string;
+export interface TagUser extends TaggedService {
   readonly pullPolicy: string | undefined;
   readonly isStep: boolean;
   /** Whether the option `pull` names its service. */
@@ -32,48 +19,60 @@ export interface TagChoice {
   readonly intent?: "keep" | "pull" | undefined;
 }
 
-/** @param users - All of the project, with `user`. */
-export function chooseForTag(
-  deployed: DeployedImages,
-  users: readonly TagUser[],
-  user: TagUser,
-): TagChoice {
-  const imagesOf = (services: readonly ServiceSpecJson[]): string[] =>
-    services.flatMap((service) => imageUnderTag(service, user.image) ?? []);
-  const own = ownImageOf(deployed, user);
-  const current = own ?? imagesOf(deployed.services).find(isFromRegistry);
-  if (asksForNewest(user)) return { current, intent: "pull" };
-  const sharers = users.filter(({ image }) => isSameTag(image, user.image));
-  const ownsData = (each: TagUser): boolean =>
-    hasData(deployed, each.spec) || lastImageOf(deployed, each) !== undefined;
-  // A job, or a service without data, is often a tool of the database, and needs the same version.
-  if (!ownsData(user) || isJob(user)) {
-    const leaders = sharers.filter((each) => ownsData(each) && !isJob(each));
-    const deciders = leaders.length > 0 ? leaders : sharers;
-    if (deciders.some(({ isPulled }) => isPulled)) return { current, intent: "pull" };
-    if (leaders.some(asksForNewest)) return { current };
-  }
-  const unlisted = deployed.services.filter(({ Name }) => !users.some(hasName(Name)));
-  const [held] = [
-    ...[user, ...sharers]
-      .filter((each) => ownsData(each) && !asksForNewest(each))
-      .flatMap((each) => ownImageOf(deployed, each) ?? []),
-    ...imagesOf(unlisted.filter((service) => hasData(deployed, service))),
-  ];
-  return held === undefined ? { current } : { current: own ?? held, intent: "keep" };
+/** What holds for all users of one tag. */
+interface TagFacts {
+  /** The first image from a registry that the stack runs under the tag. */
+  readonly running: string | undefined;
+  /** The first image on which data depend. */
+  readonly held: string | undefined;
+  /** Whether `pull` names a service with data, or any user if none has data. */
+  readonly isPulled: boolean;
+  /** Whether a service with data asks for the newest image. */
+  readonly movesOn: boolean;
 }
 
-/** Whether the service has a writable volume or host path, or has run an image with a `VOLUME`. */
-export function hasData({ volumes }: DeployedImages, spec: ServiceSpecJson): boolean {
-  const { Name: name = "" } = spec;
-  return (
-    dataMountsOf(spec).length > 0 ||
-    // The volumes of a global service's image have no target.
-    volumes.some(
-      ({ Name, Services, Target }) =>
-        Services.includes(name) && (Target !== undefined || Name.startsWith(`${name}.0.`)),
-    )
-  );
+/** Returns a function that chooses for one of `users`, which are all of the project. */
+export function createTagChooser(
+  deployed: DeployedIndex,
+  users: readonly TagUser[],
+): (user: TagUser) => TagChoice {
+  const usersByTag = Map.groupBy(users, ({ image }) => tagOf(image));
+  const listed = new Set(users.map(({ spec }) => spec.Name));
+  const factsByTag = new Map<string, TagFacts>();
+  const ownsData = (user: TagUser): boolean =>
+    deployed.hasData(user.spec) || deployed.lastImageOf(user) !== undefined;
+
+  const readFacts = (image: string): TagFacts => {
+    const sharers = usersByTag.get(tagOf(image)) ?? [];
+    const services = deployed.servicesUnderTag(image);
+    const owners = sharers.filter(ownsData);
+    const leaders = owners.filter((each) => !isJob(each));
+    const [held] = [
+      ...owners
+        .filter((each) => !asksForNewest(each))
+        .flatMap((each) => deployed.ownImageOf(each) ?? []),
+      ...services.filter((each) => !listed.has(each.Name) && deployed.hasData(each)).map(imageOf),
+    ];
+    return {
+      running: services.map(imageOf).find(isFromRegistry),
+      held,
+      isPulled: (leaders.length > 0 ? leaders : sharers).some(({ isPulled }) => isPulled),
+      movesOn: leaders.some(asksForNewest),
+    };
+  };
+
+  return (user) => {
+    const facts = factsByTag.getOrInsertComputed(tagOf(user.image), () => readFacts(user.image));
+    const own = deployed.ownImageOf(user);
+    const current = own ?? facts.running;
+    if (asksForNewest(user)) return { current, intent: "pull" };
+    // A job, or a service without data, is often a tool of the database, and needs its version.
+    if (!ownsData(user) || isJob(user)) {
+      if (facts.isPulled) return { current, intent: "pull" };
+      if (facts.movesOn) return { current };
+    }
+    return facts.held === undefined ? { current } : { current: own ?? facts.held, intent: "keep" };
+  };
 }
 
 /** Whether a policy has Compose ask the registry although it has the image. */
@@ -81,59 +80,8 @@ export function refreshes(pullPolicy: string | undefined): boolean {
   return /^(?:always|refresh|daily|weekly|every_.*)$/.test(pullPolicy ?? "");
 }
 
-/**
- * The tag's image in the user's service, or in the one whose data it takes over. That service may
- * also be built on it.
- */
-export function ownImageOf(
-  deployed: DeployedImages,
-  user: Pick<TagUser, "spec" | "image">,
-): string | undefined {
-  const [{ services }, { spec, image }] = [deployed, user];
-  const sources = new Set(dataMountsOf(spec).flatMap(({ Source }) => Source ?? []));
-  const sharesData = (other: ServiceSpecJson): boolean =>
-    dataMountsOf(other).some(({ Source = "" }) => sources.has(Source));
-  const imageOf = (service: ServiceSpecJson) =>
-    baseUnderTag(service, image) ?? imageUnderTag(service, image) ?? [];
-  const [own] = services.filter(({ Name }) => Name === spec.Name).flatMap(imageOf);
-  return own ?? lastImageOf(deployed, user) ?? services.filter(sharesData).flatMap(imageOf)[0];
-}
-
-/** For a service that is not deployed: the tag's image that has written the data which it gets. */
-function lastImageOf(
-  { services, volumes }: DeployedImages,
-  { spec, image }: Pick<TagUser, "spec" | "image">,
-): string | undefined {
-  if (services.some(({ Name }) => Name === spec.Name)) return undefined;
-  const sources = dataMountsOf(spec).map(({ Source }) => Source);
-  return volumes
-    .filter(({ Node }) => Node !== undefined)
-    .flatMap(({ Name, Target, LastImages = [] }) => {
-      // The pin of a host path is called `SERVICE.SLOT:PATH`.
-      const isMounted = sources.includes(Name.replace(/^[^:]*:/, ""));
-      const isOwn = (service: string): boolean => Target !== undefined && service === spec.Name;
-      return LastImages.filter(({ Service }) => isMounted || isOwn(Service));
-    })
-    .find(({ Image }) => isSameTag(Image, image))?.Image;
-}
-
-/** The image of a deployed service, if the file has named it by this tag. */
-function imageUnderTag({ Labels, TaskTemplate }: ServiceSpecJson, tag: string): string | undefined {
-  const { Image } = TaskTemplate.ContainerSpec;
-  const given = isUploaded(Image) ? (Labels?.["com.docker.stack.image"] ?? "") : Image;
-  return isSameTag(given, tag) ? Image : undefined;
-}
-
-function baseUnderTag({ Labels }: ServiceSpecJson, tag: string): string | undefined {
-  const base = Labels?.[BASE_IMAGE_LABEL];
-  return base !== undefined && isSameTag(base, tag) ? base : undefined;
-}
-
-function dataMountsOf({ TaskTemplate }: ServiceSpecJson): MountJson[] {
-  return (TaskTemplate.ContainerSpec.Mounts ?? []).filter(
-    ({ Type, Source = "", ReadOnly }) =>
-      ReadOnly !== true && (Type === "volume" || (Type === "bind" && !Source.endsWith(".sock"))),
-  );
+function imageOf({ TaskTemplate }: ServiceSpecJson): string {
+  return TaskTemplate.ContainerSpec.Image;
 }
 
 function asksForNewest({ isPulled, pullPolicy }: TagUser): boolean {
@@ -142,8 +90,4 @@ function asksForNewest({ isPulled, pullPolicy }: TagUser): boolean {
 
 function isJob({ isStep, spec: { Mode } }: TagUser): boolean {
   return isStep || (Mode?.ReplicatedJob ?? Mode?.GlobalJob) !== undefined;
-}
-
-function hasName(name: string | undefined): (user: TagUser) => boolean {
-  return ({ spec }) => spec.Name === name;
 }

@@ -9,7 +9,7 @@ import { describe, expect, test } from "vitest";
 import { createDeployment } from "../../src/deployment.ts";
 import type { DeployEvent } from "../../src/events.ts";
 import { ImageRequests } from "../../src/images/image-requests.ts";
-import type { DeployedImages } from "../../src/images/tag-users.ts";
+import type { DeployedImages } from "../../src/images/deployed-index.ts";
 import type { DeployOptions } from "../../src/options.ts";
 import { shipSources } from "../../src/ship.ts";
 import { createManager, folderWith } from "../shipping.ts";

@@ -24,8 +24,12 @@ interface Departure {
 export async function replacedDataHazards(tried: TriedDeployment): Promise<Hazard[]> {
   const { context, request, views } = tried;
   const services = deployedServices(views.after, request.name);
+  const byName = new Map(services.map((service) => [service.spec.name, service]));
+  const added = services.filter(({ spec }) => !views.before.byName("service", spec.name));
   const departures = deployedServices(views.before, request.name).flatMap((old) => {
-    const successors = services.filter((next) => mayBeSuccessor(views, old, next));
+    // Only a service that is gone can have a successor with another name.
+    const kept = byName.get(old.spec.name);
+    const successors = kept ? [kept] : added.filter((next) => mayBeSuccessor(views, old, next));
     return [...leftMounts(tried, old, successors), ...leftImageVolumes(tried, old, successors)];
   });
   const queries = departures.flatMap(({ place, nodeIds }) =>
