@@ -21,15 +21,8 @@ const READS: Readonly<Record<Scope, readonly string[]>> = {
     ...[`explain service ${WEB}`, `plan scale ${WEB}=3`],
   ],
   stack: [
-    ...[
-      "ps FILE",
-      "env ls FILE",
-      "logs FILE",
-      "stack ps shop",
-      "stack history shop",
-      "stack config FILE",
-    ],
-    ...["explain stack shop", "status shop", "top --stack shop"],
+    ...["ps FILE", "env ls FILE", "logs FILE", "stack config FILE", "stack ps shop"],
+    ...["stack history shop", "explain stack shop", "status shop", "top --stack shop"],
   ],
   swarm: [
     ...["status", "stack ls", "service ls", "job ls", "node ls", "node ps host-2", "route ls"],
