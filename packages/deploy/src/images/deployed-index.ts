@@ -51,7 +51,7 @@ export class DeployedIndex {
     return this.#servicesWithTag([tagOf(image)]);
   }
 
-  /** Whether the service has a writable volume or host path, or has run an image with a `VOLUME`. */
+  /** Whether the service has a writable volume or host path, or ran an image with a `VOLUME`. */
   hasData(spec: ServiceSpecJson): boolean {
     const { Name: name = "" } = spec;
     return (
@@ -76,7 +76,7 @@ export class DeployedIndex {
     return own ?? this.lastImageOf(user) ?? this.#servicesWithData(sources).flatMap(imageOf)[0];
   }
 
-  /** For a service that is not deployed: the tag's image that has written the data which it gets. */
+  /** For a service that is not deployed: the tag's image that wrote the data which it gets. */
   lastImageOf({ spec, image }: TaggedService): string | undefined {
     if (this.#servicesNamed([spec.Name]).length > 0) return undefined;
     const sources = dataMountsOf(spec).map(({ Source }) => Source);
