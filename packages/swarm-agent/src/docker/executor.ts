@@ -36,7 +36,7 @@ import { ExitPoll } from "./processes/exit-poll.ts";
 import { createLocalProcesses } from "./processes/local-processes.ts";
 import { TaskSockets } from "./socket/task-sockets.ts";
 import { releaseSubpaths } from "./subpaths/subpaths.ts";
-import type { OpenVolumes } from "./volume-access.ts";
+import type { Volumes } from "./volume-access.ts";
 
 /** Interval between scans for unused images. */
 const STORED_IMAGE_CHECK_MS = 3_600_000;
@@ -72,7 +72,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
   const ownLabel = `${NODE_LABEL}=${options.nodeId}`;
   const conditions = new EngineConditions(deps);
   const stopEnded = createStrayContainerStopper(deps, options.nodeId);
-  let openVolumes: OpenVolumes | undefined;
+  let volumes: Volumes | undefined;
   const inventory = new VolumeInventory(deps);
   let data: EngineData | undefined;
   let isOver: ((taskId: string) => boolean) | undefined;
@@ -91,8 +91,8 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
     removeUnused: () => deps.engineNetworks.removeUnused(),
     volumes: async ({ signal }) => {
       const { createVolumeAccess } = await import("./volume-access.ts");
-      openVolumes ??= createVolumeAccess(deps, options.nodeId);
-      return openVolumes(signal);
+      volumes ??= createVolumeAccess(deps, options.nodeId);
+      return volumes.open(signal);
     },
     data: async () => {
       const { EngineData } = await import("./data/engine-data.ts");
@@ -132,7 +132,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
     describe: () => describeEngine(watch.info(), bundles.features, inventory.current()),
     close: () => {
       opened?.abort();
-      for (const part of [images, bundles, disks.known, watch]) part.close();
+      for (const part of [images, bundles, disks.known, watch, volumes]) part?.close();
       return Promise.resolve();
     },
   };

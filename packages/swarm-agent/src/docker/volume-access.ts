@@ -5,19 +5,22 @@ import { EngineVolumes } from "./volumes/engine-volumes.ts";
 import { FolderVolumes } from "./volumes/folder-volumes.ts";
 import { VolumeLocks } from "./volumes/locks.ts";
 
-/** Gives one caller access to the volumes. Aborting `signal` ends all of its calls. */
-export type OpenVolumes = (signal: AbortSignal) => VolumeAccess;
+export interface Volumes {
+  /** Gives one caller access to the volumes. Aborting `signal` ends all of its calls. */
+  open(signal: AbortSignal): VolumeAccess;
+  close(): void;
+}
 
 /**
  * Connects the three ways to copy a volume: through the Engine, with GNU tar, and by changed
  * blocks.
  */
-export function createVolumeAccess(deps: DockerDependencies, nodeId: string): OpenVolumes {
+export function createVolumeAccess(deps: DockerDependencies, nodeId: string): Volumes {
   const locks = new VolumeLocks();
   const folders = new FolderVolumes(deps, nodeId, locks);
   const volumes = new EngineVolumes(deps, nodeId, locks, folders);
   const copies = new EngineCopies(deps, folders);
-  return (signal) => {
+  const open: Volumes["open"] = (signal) => {
     const throughEngine = volumes.access(signal);
     return {
       ...throughEngine,
@@ -33,4 +36,5 @@ export function createVolumeAccess(deps: DockerDependencies, nodeId: string): Op
       },
     };
   };
+  return { open, close: () => copies.close() };
 }

@@ -138,6 +138,11 @@ export class EngineCopies {
     };
   }
 
+  /** Stops watching volumes for changes. */
+  close(): void {
+    this.#watches.keepOnly(0);
+  }
+
   /** Deletes the temporary stores that a crash has left. Never rejects. */
   async removeForgotten(): Promise<void> {
     const { engine, logger } = this.#deps;

@@ -10,6 +10,12 @@ import type { WatchState } from "./change-watch.ts";
 const WATCH_KEPT_MS = { standby: 25 * 3_600_000, temporary: 60_000 };
 
 /**
+ * Linux allows a user 128 queues, and a watch has two. The rest are for running copies, which need
+ * them for a short pause, and for other programs.
+ */
+const KEPT_WATCHES_MAX = 40;
+
+/**
  * Keeps the watch of each group of volumes from one copy to the next, and lets only one copy at a
  * time use a group's watch and index.
  */
@@ -44,12 +50,20 @@ export class SourceWatches extends Locks {
         const keptMs = WATCH_KEPT_MS[isTemporary ? "temporary" : "standby"];
         const timer = setTimeout(() => void this.#close(this.#take(storeId)), keptMs).unref();
         this.#idle.set(storeId, { state: { ...state, kept: result.kept }, timer });
+        this.keepOnly(KEPT_WATCHES_MAX);
         return result;
       } catch (error) {
         await this.#close(state);
         throw error;
       }
     });
+  }
+
+  /** Ends all watches but those of the last `count` copies. */
+  keepOnly(count: number): void {
+    for (const storeId of this.#idle.keys()) {
+      if (this.#idle.size > count) void this.#close(this.#take(storeId));
+    }
   }
 
   #take(storeId: string): WatchState | undefined {
