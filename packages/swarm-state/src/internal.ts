@@ -177,6 +177,7 @@ export { imageRequestOf, NO_REGISTRY_LOGIN } from "./swarm/ports/image-request.t
 export type { SerializedError } from "./swarm/ports/serialized-error.ts";
 export { USAGE_POINTS_MAX, USAGE_STEP_MS } from "./swarm/ports/task-usage.ts";
 export {
+  type CopySides,
   copyVolumes,
   type Progress,
   storeIdOf,

@@ -9,8 +9,9 @@ import type { NodeDescription } from "@waggle/swarm-state";
 /**
  * Tells other nodes that this one is later than 0.30.0, which sends no such number. The version of
  * the program cannot tell that, because a program that embeds a node reports its own.
+ * From 2 on, nodes exchange the copies of volumes directly.
  */
-export const PEER_VERSION = 1;
+export const PEER_VERSION = 2;
 
 /** A flag that all nodes announce, and the release that added it. */
 const FLAG = { name: "ingress-growth", release: "0.21.0" };

@@ -8,6 +8,7 @@ import type { ProbedNode } from "../protocols/doctor/serve-probes.ts";
 import { createLogServer } from "../protocols/logs/server.ts";
 import type { AccessServer } from "../protocols/task-access/server.ts";
 import { serveUsage } from "../protocols/usage/calls.ts";
+import type { DirectCopyServer } from "../protocols/volumes/direct-server.ts";
 
 /**
  * Serves the protocols with which managers reach this node. The rare ones are loaded at their first
@@ -61,6 +62,22 @@ export function serveAgent(
         .catch(() => connection.destroy());
     });
   }
+
+  let direct: Promise<DirectCopyServer> | undefined;
+  const loadDirect = () =>
+    (direct ??= platform
+      .load(import("../protocols/volumes/direct-server.ts"))
+      .then(({ DirectCopyServer }) => new DirectCopyServer({ network, open, logger })));
+  network.serve(PROTOCOLS.volumeOffers.name, (connection) => {
+    loadDirect()
+      .then((server) => server.serveManager(connection))
+      .catch(() => connection.destroy());
+  });
+  network.serve(PROTOCOLS.volumeChanges.name, (connection, peer) => {
+    loadDirect()
+      .then((server) => server.serveNode(connection, peer?.nodeId))
+      .catch(() => connection.destroy());
+  });
 
   network.serve(PROTOCOLS.doctor.name, (connection) => {
     import("../protocols/doctor/serve-probes.ts")

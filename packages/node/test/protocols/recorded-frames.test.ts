@@ -133,7 +133,7 @@ function remoteVolumes(recording: Recording, methods: object): VolumeAccess {
     const protocol = protocols.find((each) => PROTOCOLS[each].name === name)!;
     return recording.connect((connection) => serveVolume(connection, { ...options, protocol }));
   };
-  return connectVolumes({ dial }, node, new AbortController().signal);
+  return connectVolumes({ dial, clock: options.clock }, node, new AbortController().signal);
 }
 
 /** A task that has only these methods, as a manager reaches it. */

@@ -68,6 +68,10 @@ export const PROTOCOLS = {
   volumeFiles: { name: "volume-files/1", ...FROM_MANAGERS },
   /** Incremental copies of volumes. */
   volumeCopies: { name: "volume-copies/1", ...FROM_MANAGERS },
+  /** Lets one node fetch an incremental copy from another. */
+  volumeOffers: { name: "volume-offers/1", ...FROM_MANAGERS },
+  /** Such a copy. A manager must have had the listener offer it to the dialer. */
+  volumeChanges: { name: "volume-changes/1", dialers: MEMBERS, listeners: MEMBERS },
   /** Recovery points of volume copies. */
   volumePoints: { name: "volume-points/1", ...FROM_MANAGERS },
   /** The leader grants and revokes the leases of volumes. */

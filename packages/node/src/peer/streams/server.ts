@@ -109,12 +109,16 @@ async function awaitAnswer(channel: Channel, call: StreamCall, result: unknown):
 /**
  * Returns a throttled function that sends at most one progress message per `STREAM_PROGRESS_MS`.
  */
-function progressSender(channel: Channel, clock: Clock): () => void {
+export function progressSender(
+  channel: Channel,
+  clock: Clock,
+  content = (): Uint8Array => Uint8Array.of(0),
+): () => void {
   let sentAtMs = clock.now();
   return () => {
     if (Math.abs(clock.now() - sentAtMs) < STREAM_PROGRESS_MS) return;
     sentAtMs = clock.now();
-    channel.sendData(Uint8Array.of(0)).catch(() => undefined);
+    channel.sendData(content()).catch(() => undefined);
   };
 }
 

@@ -14,7 +14,7 @@ const stages = z.array(z.object({ name, into: into.optional(), ...moveAttempt })
 const barrier = z.enum(COPY_BARRIERS).optional();
 const storedCopy = z.object({ names, base: z.string(), damage: z.string().optional() });
 
-const copyRequest = z.object({
+export const copyRequest = z.object({
   storeId,
   names,
   maxPauseMs: z.number().nonnegative(),
@@ -28,7 +28,7 @@ const copyRequest = z.object({
   mustPause: z.boolean().optional(),
 });
 
-const copyAnswer = z.object({
+export const copyAnswer = z.object({
   result: z.object({
     ageMs: z.number(),
     pauseMs: z.number(),

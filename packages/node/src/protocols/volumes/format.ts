@@ -25,7 +25,7 @@ export const pointRecord = {
   moment: objectId.optional(),
 };
 
-const sentError = z.object({
+export const sentError = z.object({
   // A later release may have more codes.
   code: z
     .enum(["not-found", "invalid-argument", "unavailable", "unimplemented", "failed"])

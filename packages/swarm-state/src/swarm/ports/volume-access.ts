@@ -1,4 +1,5 @@
-import type { VolumeCopies } from "./volume-copies.ts";
+import type { Node } from "../objects/node.ts";
+import type { CopyRequest, CopyResult, VolumeCopies } from "./volume-copies.ts";
 import type { MoveAttempt, VolumeFiles } from "./volume-files.ts";
 import type { VolumePoints } from "./volume-points.ts";
 
@@ -43,6 +44,16 @@ export interface VolumeAccess {
   readonly files: VolumeFiles;
   readonly copies: VolumeCopies;
   readonly points: VolumePoints;
+  /**
+   * Has this node fetch the changes from `source` itself, and receive them. Resolves to `undefined`
+   * if these nodes cannot do that; nothing has happened then. Only a manager has this method.
+   * @param progress - Gets the bytes that have arrived since its last call.
+   */
+  readonly copyFrom?: (
+    source: Node,
+    request: CopyRequest & { readonly base: string },
+    progress: (bytes: number) => void,
+  ) => Promise<CopyResult | undefined>;
   /** `undefined` if the node has no such volume. */
   inspect(name: string): Promise<VolumeFacts | undefined>;
   /** The content as a tar archive whose first entry is `./`. */

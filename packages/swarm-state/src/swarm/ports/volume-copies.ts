@@ -179,25 +179,41 @@ export function storeIdOf(volumeName: string): string | undefined {
   return /^waggle-copy-([\da-z]{25})$/.exec(volumeName)?.[1];
 }
 
+/** The two sides of a copy. */
+export interface CopySides {
+  readonly source: Pick<VolumeCopies, "changes">;
+  readonly target: VolumeCopies;
+  /** `VolumeAccess.copyFrom` for these sides. Without it, the data pass through the caller. */
+  readonly direct?:
+    | ((
+        request: CopyRequest & { readonly base: string },
+        progress: (bytes: number) => void,
+      ) => Promise<CopyResult | undefined>)
+    | undefined;
+  /** The clock for `CopyRequest.nowMs`, which is read when the copy begins. */
+  readonly now?: () => number;
+}
+
 /**
  * Brings a copy store of `target` up to date. `progress` gets the bytes that were sent since its
  * last call.
  * @throws TaskAccessError
  */
 export async function copyVolumes(
-  {
-    source,
-    target,
-  }: { readonly source: Pick<VolumeCopies, "changes">; readonly target: VolumeCopies },
+  { source, target, direct, now }: CopySides,
   request: CopyRequest,
   progress: (bytes: number) => void,
 ): Promise<CopyResult> {
   const base = (await target.inspect(request.storeId))?.base ?? "";
+  // The inspection can take seconds. A point must not seem older than it is.
+  const current = (): CopyRequest => (now === undefined ? request : { ...request, nowMs: now() });
+  const result = await direct?.({ ...current(), base }, progress);
+  if (result !== undefined) return result;
   async function* counted(): AsyncGenerator<Uint8Array> {
     for await (const data of source.changes({ ...request, base })) {
       progress(data.length);
       yield data;
     }
   }
-  return target.receive(request, counted(), () => progress(0));
+  return target.receive(current(), counted(), () => progress(0));
 }

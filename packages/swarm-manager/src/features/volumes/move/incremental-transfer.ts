@@ -1,11 +1,7 @@
-import {
-  type CopyRequest,
-  type Task,
-  TaskAccessError,
-  type VolumeCopies,
-} from "@waggle/swarm-state";
+import { type CopyRequest, type Task, TaskAccessError } from "@waggle/swarm-state";
 import {
   chooseCopyMethod,
+  type CopySides,
   copyVolumes,
   imageRequestOf,
   operationOf,
@@ -18,15 +14,13 @@ import { copiedVolumesOf, pinDigestOf } from "../standby/fields.ts";
 /** A pre-copy round that sends fewer bytes has converged, so the move stops the tasks. */
 const PRECOPY_CONVERGED_BYTES = 1_048_576;
 
-type Nodes = Readonly<Record<"source" | "target", VolumeCopies>>;
-
 /**
  * Transfers the volumes of a move incrementally into a copy store on the target node. Each copy
  * sends only what has changed since the last one.
  */
 export class IncrementalTransfer {
   readonly #attempt: MoveAttempt;
-  readonly #nodes: Nodes;
+  readonly #nodes: CopySides;
   /**
    * Whether a copy into the standby's copy store has failed, for example because of the pause that
    * it needs.
@@ -51,12 +45,18 @@ export class IncrementalTransfer {
     // pending call with an unhandled rejection.
     const from = attempt.open(first.nodeId);
     const to = attempt.open(first.move.toNodeId);
+    const home = attempt.view.get("node", first.nodeId);
     const [source, target] = await Promise.all([chooseCopyMethod(from), chooseCopyMethod(to)]);
     if (source.name !== "changes" || target.name !== "changes") return undefined;
-    return new IncrementalTransfer(attempt, { source: source.copies, target: target.copies });
+    const direct = home && to.copyFrom?.bind(undefined, home);
+    return new IncrementalTransfer(attempt, {
+      source: source.copies,
+      target: target.copies,
+      direct,
+    });
   }
 
-  private constructor(attempt: MoveAttempt, nodes: Nodes) {
+  private constructor(attempt: MoveAttempt, nodes: CopySides) {
     this.#attempt = attempt;
     this.#nodes = nodes;
   }

@@ -46,11 +46,9 @@ export function copyGroup(
     STANDBY_STALL_TIMEOUT_MS + options.maxPauseMs,
     async (signal, progress) => {
       const source = open(nodes.source, signal).copies;
-      const target = open(nodes.target, signal).copies;
-      // The store is inspected first, which can take seconds. A point must not seem older than it
-      // is.
-      const receive: VolumeCopies["receive"] = (_request, ...rest) =>
-        target.receive({ ...request, nowMs: systemClock.now() }, ...rest);
+      const { copies: target, copyFrom } = open(nodes.target, signal);
+      const direct = copyFrom?.bind(undefined, nodes.source);
+      const now = (): number => systemClock.now();
       let sentBytes = 0;
       const count = (bytes: number): void => {
         sentBytes += bytes;
@@ -59,7 +57,7 @@ export function copyGroup(
       const [result] = await Promise.all([
         nodes.source.id === nodes.target.id
           ? target.copyHere(request, progress)
-          : copyVolumes({ source, target: { ...target, receive } }, request, count),
+          : copyVolumes({ source, target, direct, now }, request, count),
         moment &&
           leadThroughBarriers(source, request, (at) => moment.waitAtBarrier(run, at, signal)),
       ]);
