@@ -55,6 +55,7 @@ export async function unpackLayer(
       else throw unsupported(`${name} is no file, folder or symbolic link`);
       entry.resume();
     }
+    await tree.flush();
   } finally {
     source.destroy();
   }

@@ -63,6 +63,16 @@ test(
   },
 );
 
+test("a folder may continue in the next layer, and gets all its small and large files", async () => {
+  const { store, artifacts } = await setup();
+  const files = Array.from({ length: 80 }, (_, at) => ({
+    name: `files/${at}`,
+    text: String(at).repeat(at % 20 === 0 ? 100_000 : at),
+  }));
+  const path = await provide(store, await artifacts.add(files.slice(0, 45), files.slice(45)));
+  for (const { name, text } of files) expect(await readFile(join(path, name), "utf8")).toBe(text);
+});
+
 test("a bundle that is here needs no manager, unless a power failure may have damaged it", async () => {
   const { store, restart, artifacts } = await setup();
   const bundle = await artifacts.add(DEPENDENCIES);
@@ -89,6 +99,8 @@ test.each<[string, ...Layer[]]>([
   ["has a twice", [link("a", "."), link("a/b", "..")]],
   ["has a twice", [link("a", ".")], [{ name: "a/b" }]],
   ["has a twice", [{ name: "a" }], [{ name: "a", text: "other" }]],
+  ["has a twice", [{ name: "a" }, link("a", "b")]],
+  ["has a twice", [{ name: "a" }, { name: "a/b" }]],
   ["is no file, folder or symbolic link", [{ name: "a", type: "link", linkname: "b" }]],
 ])("a bundle is refused if an entry %s (%#)", async (message, ...layers) => {
   const { store, artifacts } = await setup();
