@@ -62,20 +62,38 @@ export function hasEnvName(name: string): boolean {
  * @param isLoaded - Whether the project reads it, perhaps as an environment file.
  */
 export function recognize(content: Buffer, name: string, isLoaded = false): Secret | undefined {
-  // Without its zero bytes and its byte order mark, UTF-16 as PowerShell writes it reads as ASCII.
-  const text = content.toString("latin1").replace(/^[\x80-\xff]+|\0+/g, "");
+  const text = toText(content);
   const [, what] = FORMATS.find(([pattern]) => pattern.test(text)) ?? [];
   if (what !== undefined) return { what, isOwn: true };
   if (hasTemplateName(name)) return undefined;
-  if (BUCKET_KEY.test(text)) return { what: "credentials of a bucket" };
+  // Every file gets here, and a search for a word is much faster than one at each start of a line.
+  if (/aws_secret_access_key/i.test(text) && BUCKET_KEY.test(text)) {
+    return { what: "credentials of a bucket" };
+  }
   const suspicion = suspect(text, name, isLoaded);
   return suspicion && { ...suspicion, isSuspected: true };
+}
+
+/** Drops a byte order mark and zero bytes, so that the UTF-16 of PowerShell reads as ASCII. */
+function toText(content: Buffer): string {
+  let start = 0;
+  while ((content[start] ?? 0) >= 0x80) start++;
+  if (!content.includes(0)) return content.toString("latin1", start);
+  const kept = Buffer.allocUnsafe(content.length);
+  let length = 0;
+  for (let at = start; at < content.length; at++) {
+    const byte = content[at] ?? 0;
+    if (byte !== 0) kept[length++] = byte;
+  }
+  return kept.toString("latin1", 0, length);
 }
 
 function suspect(text: string, name: string, isLoaded: boolean): Secret | undefined {
   const [, , what] = LOGINS.find(([file, login]) => file.test(name) && login.test(text)) ?? [];
   if (what !== undefined) return { what };
-  if (PRIVATE_KEY.test(text)) return { what: "looks like a private key", isKey: true };
+  if (text.includes("PRIVATE KEY-----") && PRIVATE_KEY.test(text)) {
+    return { what: "looks like a private key", isKey: true };
+  }
   if (isLoaded && VALUE.test(text)) return { what: "an environment file of the project" };
   if (!isLoaded && !hasEnvName(name)) return undefined;
   if (PASSWORD.test(text) || (!isLoaded && URL_WITH_PASSWORD.test(text))) {
