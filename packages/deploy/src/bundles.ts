@@ -4,32 +4,25 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import type { Source } from "@waggle/compose/stack";
 import { measureBlob } from "@waggle/client/internal";
 import {
-  type ArchiveEntry,
   archiveEntryOf,
   streamArchive,
   type FolderEntry,
   listFolder,
 } from "./artifacts/archive.ts";
 import { readIgnoreFile } from "./artifacts/dockerignore.ts";
+import { fingerprintOf, type ListedEntry } from "./artifacts/fingerprint.ts";
 import type { BlobReference } from "./artifacts/names.ts";
 import { noticeForPaths } from "./artifacts/notices.ts";
 import type { ShipContext } from "./artifacts/ship-context.ts";
 import { ArtifactUpload, type Descriptor, LAYER_TYPE } from "./artifacts/upload.ts";
+import { divideIntoLayers } from "./artifacts/bundle-layers.ts";
 import { BUNDLE_BYTES_MAX, BUNDLE_FILES_MAX } from "./limits.ts";
 
 const BUNDLE_MEDIA_TYPE = "application/vnd.waggle.bundle.v1+json";
 
-const DEPENDENCY = /(?:^|\/)node_modules(?:\/|$)/;
-
-/**
- * Some file systems have a timestamp granularity of 2 s. A file modified more recently may change
- * again without a new timestamp.
- */
-const TIME_STEP_MS = 2_000;
-
 /** A part of a bundle. */
 interface BundleLayer {
-  readonly entries: readonly BundleEntry[];
+  readonly entries: readonly ListedEntry[];
   /** Changes whenever one of the files does. Undefined if that is not certain. */
   readonly fingerprint: string | undefined;
 }
@@ -40,7 +33,8 @@ export async function shipFolder(shipment: ShipContext, source: FolderSource): P
   const { entries, notices } = await listBundle(source, shipment.leaveOut ?? []);
   notifyOnce(shipment, source, notices);
   const layers: (BundleLayer & Descriptor)[] = [];
-  for (const layer of layersOf(entries, listedAtMs)) {
+  for (const part of divideIntoLayers(entries)) {
+    const layer = { entries: part, fingerprint: fingerprintOf(part, listedAtMs) };
     layers.push({ ...layer, ...(await hashLayer(shipment, layer)), mediaType: LAYER_TYPE });
   }
   const digests = layers.map(({ digest }) => digest);
@@ -74,32 +68,6 @@ function notifyOnce(
 }
 
 /**
- * Divides a bundle into its dependencies, which rarely change, and the rest. Two copies of a folder
- * give the same archives.
- * @param listedAtMs - When the listing of the folder began.
- */
-function layersOf(entries: readonly BundleEntry[], listedAtMs: number): BundleLayer[] {
-  const dependencies = entries.filter(({ header }) => DEPENDENCY.test(header.name));
-  const rest = entries.filter(({ header }) => !DEPENDENCY.test(header.name));
-  return (dependencies.length === 0 ? [rest] : [dependencies, rest]).map((part) => ({
-    entries: part,
-    fingerprint: fingerprintOf(part, listedAtMs - TIME_STEP_MS),
-  }));
-}
-
-function fingerprintOf(entries: readonly BundleEntry[], settledMs: number): string | undefined {
-  const hash = createHash("sha256");
-  for (const { header, local } of entries) {
-    const { ino, size, mtimeMs, ctimeMs = 0 } = local?.stats ?? {};
-    if (ctimeMs > settledMs) return undefined;
-    hash.update(
-      JSON.stringify([header.name, header.mode, local?.path, ino, size, mtimeMs, ctimeMs]),
-    );
-  }
-  return hash.digest("hex");
-}
-
-/**
  * Returns the layer's digest and size. Reads the files only if one of them has changed since an
  * earlier run.
  */
@@ -127,11 +95,6 @@ export function isNeverPacked(name: string): boolean {
 /** A folder that becomes a bundle. */
 type FolderSource = Extract<Source, { kind: "folder" }>;
 
-/** An entry of a bundle. `local` is absent for the empty folder on which a volume is mounted. */
-interface BundleEntry extends ArchiveEntry {
-  readonly local?: FolderEntry;
-}
-
 /**
  * Lists a bundle's entries. For a mounted folder, `notices` describe how the bundle differs from
  * the folder.
@@ -139,7 +102,7 @@ interface BundleEntry extends ArchiveEntry {
 async function listBundle(
   { path: folder, mounted }: FolderSource,
   leaveOut: readonly string[],
-): Promise<{ readonly entries: BundleEntry[]; readonly notices: string[] }> {
+): Promise<{ readonly entries: ListedEntry[]; readonly notices: string[] }> {
   const volumes = mounted?.volumes ?? [];
   if (mounted?.isMissing === true) return { entries: volumes.map(mountPointOf), notices: [] };
   const root = await realpath(folder);
@@ -156,7 +119,7 @@ async function listBundle(
   };
   const listed = await listFolder(root, rules, isLeftOut, (name) => special.push(name));
   assertWithinLimits(folder, listed, mounted !== undefined);
-  const entries: BundleEntry[] = [];
+  const entries: ListedEntry[] = [];
   const outside: string[] = [];
   for (const local of listed) {
     const entry = toPortableEntry(root, local, mounted?.keepsOwners === true);
@@ -183,7 +146,7 @@ async function listBundle(
   return { entries, notices };
 }
 
-function mountPointOf(name: string): BundleEntry {
+function mountPointOf(name: string): ListedEntry {
   return { header: { name, type: "directory", mode: 0o755, mtime: new Date(0) } };
 }
 
@@ -216,7 +179,7 @@ function toPortableEntry(
   root: string,
   local: FolderEntry,
   keepsOwners: boolean,
-): BundleEntry | undefined {
+): ListedEntry | undefined {
   const { header, ...content } = archiveEntryOf(local);
   const { uid, gid, mode } = local.stats;
   const access =

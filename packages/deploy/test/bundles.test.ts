@@ -77,6 +77,16 @@ test("a change of code does not upload the dependencies again", async () => {
   ]);
 });
 
+test("a change of code does not upload a large file beside it again", async () => {
+  const { shipFolder, uploads, blobs, layersOf } = await setup();
+  const folder = await folderWith({ "a.js": "one", "model.bin": "x".repeat(34e6), "z.js": "" });
+  await shipFolder(folder);
+  await writeFile(join(folder, "a.js"), "two");
+  uploads.length = 0;
+  expect(await layersOf(await shipFolder(folder))).toEqual([["a.js"], ["model.bin"], ["z.js"]]);
+  expect(Math.max(...uploads.map((digest) => blobs.get(digest)!.length))).toBeLessThan(10_000);
+});
+
 test("a remembered digest is not used for a file that has changed", async () => {
   const { shipFolder } = await setup();
   const folder = await folderWith(FILES);

@@ -5,6 +5,7 @@ import { createGzip } from "node:zlib";
 import type { Build } from "@waggle/compose";
 import { archiveEntryOf, streamArchive, listFolder } from "../artifacts/archive.ts";
 import { readIgnoreFile } from "../artifacts/dockerignore.ts";
+import { fingerprintOf, type ListedEntry } from "../artifacts/fingerprint.ts";
 import { STORED_IMAGE_HOST } from "../artifacts/names.ts";
 import { noticeForPaths } from "../artifacts/notices.ts";
 import { ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
@@ -24,6 +25,7 @@ import { imagesOf } from "./dockerfile-images.ts";
 import { type ImageShipContext, type Engine, inspectImage, readMessages } from "./engines.ts";
 import { removeImage, withoutCache } from "./leftovers.ts";
 import { hasLocalBase, pullBaseImages, guardBuiltBases } from "./local-base-images.ts";
+import { buildUnlessRepeated } from "./repeated-build.ts";
 
 /** The classic builder, or BuildKit. */
 type Builder =
@@ -72,7 +74,8 @@ export async function buildWithEngine(
   plan: BuildPlan,
 ): Promise<string> {
   const { env, signal } = shipment;
-  const { dockerfile, name, content } = await loadBuildContext(plan);
+  const listedAtMs = Date.now();
+  const { dockerfile, name, entries } = await loadBuildContext(plan);
   const args = { ...(await proxyArguments(env, engine.host)), ...argumentsOf(plan.build) };
   const images = imagesOf(dockerfile, args);
   const accounts = await loadBuildCredentials(shipment, engine, images);
@@ -80,13 +83,12 @@ export async function buildWithEngine(
     "content-type": "application/x-tar",
     "x-registry-config": loginsHeader(accounts),
   };
-  // Compress the context for a manager's Engine, because it crosses the user's uplink. Engines
-  // detect gzip by content.
-  const isRemoteEngine = content !== undefined && engine.host === undefined;
-  const sent = isRemoteEngine ? pipeline(content, createGzip(), () => undefined) : content;
-  const options = { headers, content: sent, signal, timeoutMs: ENGINE_WORK_TIMEOUT_MS };
+  const queryFor = (builder: Builder): string =>
+    queryOf({ ...plan, build: { ...plan.build, args } }, name, builder);
   const build = (builder: Builder, followed = plan): Promise<string> => {
-    const query = queryOf({ ...plan, build: { ...plan.build, args } }, name, builder);
+    const query = queryFor(builder);
+    const content = entries && packContext(engine, entries);
+    const options = { headers, content, signal, timeoutMs: ENGINE_WORK_TIMEOUT_MS };
     const run = () =>
       followBuild(
         shipment,
@@ -99,7 +101,15 @@ export async function buildWithEngine(
     noteLostCache(shipment, plan);
     return withoutCache(shipment, engine, run);
   };
-  if (!NEEDS_BUILDKIT.test(dockerfile)) return build({ version: 1 });
+  if (!NEEDS_BUILDKIT.test(dockerfile)) {
+    const fingerprint = entries && fingerprintOf(entries, listedAtMs);
+    const inputs = { plan, dockerfile, images, fingerprint, query: queryFor({ version: 1 }) };
+    const { id, isRepeated } = await buildUnlessRepeated(shipment, engine, inputs, () =>
+      build({ version: 1 }),
+    );
+    if (isRepeated && engine.host === undefined) await tagForCleanup(engine, plan, [id]);
+    return id;
+  }
   const hasOwn = await hasLocalBase(shipment, engine, plan, images);
   const logins = await Promise.all(images.map((image) => credentialsFor(image, env)));
   // BuildKit of Engine 20.10 does not reach all private registries that the Engine does, such as
@@ -110,6 +120,12 @@ export async function buildWithEngine(
   if (hasOwn) return build(buildKit, await guardBuiltBases(shipment, engine, plan));
   const { withSession } = await import("./buildkit-session.ts");
   return withSession(engine, accounts, signal, (session) => build({ ...buildKit, session }));
+}
+
+/** A context for a manager crosses the user's uplink. Engines detect gzip by content. */
+function packContext({ host }: Engine, entries: readonly ListedEntry[]): AsyncIterable<Uint8Array> {
+  const archive = streamArchive(entries);
+  return host === undefined ? pipeline(archive, createGzip(), () => undefined) : archive;
 }
 
 /** Reports the output of a build, and returns the id of its image. */
@@ -199,7 +215,7 @@ export async function readDockerfile(
 async function loadBuildContext({
   build,
   secretFiles,
-}: BuildPlan): Promise<{ dockerfile: string; name: string; content?: AsyncIterable<Uint8Array> }> {
+}: BuildPlan): Promise<{ dockerfile: string; name: string; entries?: ListedEntry[] }> {
   const { context, dockerfile: name = "Dockerfile", dockerfile_inline: inline } = build;
   if (isRemote(context)) {
     if (inline === undefined) return { dockerfile: "", name };
@@ -209,9 +225,10 @@ async function loadBuildContext({
   const rules = await readIgnoreFile(ignoreFile, join(context, ".dockerignore"));
   const withheld = secretFiles?.withheld.map((each) => join(context, each)) ?? [];
   const files = await listFolder(context, rules, (path) => withheld.includes(path));
+  const own = files.map((local) => ({ ...archiveEntryOf(local), local }));
   const listed = files.find(({ path, stats }) => path === file && stats.isFile());
   if (inline === undefined && listed !== undefined) {
-    return { dockerfile, name: listed.name, content: streamArchive(files.map(archiveEntryOf)) };
+    return { dockerfile, name: listed.name, entries: own };
   }
   // The classic builder keeps both out of `COPY .` if they are ignored. BuildKit takes an uploaded
   // context as it is.
@@ -220,11 +237,11 @@ async function loadBuildContext({
     content: `.dockerignore\n${SENT_DOCKERFILE}`,
   };
   const entries = [
-    ...files.filter((each) => each.name !== ignore.header.name).map(archiveEntryOf),
+    ...own.filter(({ header }) => header.name !== ignore.header.name),
     { header: { name: SENT_DOCKERFILE }, content: dockerfile },
     ...(NEEDS_BUILDKIT.test(dockerfile) ? [] : [ignore]),
   ];
-  return { dockerfile, name: SENT_DOCKERFILE, content: streamArchive(entries) };
+  return { dockerfile, name: SENT_DOCKERFILE, entries };
 }
 
 function queryOf(

@@ -150,6 +150,13 @@ function mountedPath(word: string, context: string): string | undefined {
   return type === "bind" && from === context ? source : undefined;
 }
 
+/** Whether a Dockerfile has this instruction, also after `ONBUILD`. */
+export function hasInstruction(dockerfile: string, name: string): boolean {
+  return instructionsOf(dockerfile.toUpperCase()).some(
+    ([first, second]) => (first === "ONBUILD" ? second : first) === name,
+  );
+}
+
 /** The words of each instruction. */
 function instructionsOf(dockerfile: string): string[][] {
   return dockerfile
