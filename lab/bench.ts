@@ -3,7 +3,7 @@
 //   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,
 //     deaths,endpoints,networks,relay,routes,dashboard,deploy,uplink,volumes,points,pauses,logs,
 //     locks,forward,objects,leases,small,host,idle,workers,thousand,memory,failover,offsite,
-//     restarts,sharing,sharing-model,encryption,copy-files,copy-database,growth]
+//     restarts,sharing,sharing-model,encryption,copy-files,copy-database,many-copies,growth]
 //     [--subjects NAME,NAME]
 //     [--rounds 5] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE]
 //     [--megabits RATE] [--images COUNT] [--networks] [--replicas COUNT] [--computing COUNT]
@@ -25,6 +25,7 @@ import { measureIdle, missingForIdle } from "./bench/idle.ts";
 import { measureIdleHost, missingForIdleHost } from "./bench/idle-host.ts";
 import { measureLocks, missingForLocks } from "./bench/locks.ts";
 import { measureLogs, missingForLogs } from "./bench/logs.ts";
+import { measureManyCopies, missingForManyCopies } from "./bench/many-copies.ts";
 import { measureMemory, missingForMemory } from "./bench/memory.ts";
 import {
   measureEndpoints,
@@ -86,6 +87,7 @@ const parts = new Map<string, Part>([
   ["volumes", { measure: measureVolumes, missing: missingForVolumes }],
   ["copy-files", { measure: measureFileCopies, missing: missingForCopies, isLong: true }],
   ["copy-database", { measure: measureDatabaseCopies, missing: missingForCopies, isLong: true }],
+  ["many-copies", { measure: measureManyCopies, missing: missingForManyCopies, isLong: true }],
   ["points", { measure: measurePointsAlone, missing: missingForPoints, isLong: true }],
   ["pauses", { measure: measurePauses, missing: missingForPoints, isLong: true }],
   ["failover", { measure: measureFailover, missing: missingForFailover, isLong: true }],

@@ -30,7 +30,18 @@ function shareOfBound(comparison: Comparison): number {
 /** Renders a table with the worst growth first. */
 export function renderRanking(comparisons: readonly Comparison[]): string[] {
   const ranked = comparisons.toSorted((a, b) => shareOfBound(b) - shareOfBound(a));
-  const header = ["step", "size", "CPU, ms", "", "peak memory, MB", "", "bytes, kB", "", ""];
+  const header = [
+    "step",
+    "size",
+    "CPU, ms",
+    "",
+    "peak memory, MB",
+    "",
+    "bytes, kB",
+    "",
+    "stall, ms",
+    "",
+  ];
   const table = [header, ...ranked.map(renderCells)];
   const widths = header.map((_, at) => Math.max(...table.map((cells) => cells[at]!.length)));
   return table.map((cells) =>
@@ -55,6 +66,7 @@ function renderCells(comparison: Comparison): string[] {
     ...figureCells("cpuMs", 1),
     ...figureCells("peakBytes", 1e6),
     ...figureCells("bytes", 1e3),
+    large.stallMs === undefined ? "" : `${small.stallMs} > ${large.stallMs}`,
     shareOfBound(comparison) > 1 ? (large.reason ?? fault) : "",
   ];
 }

@@ -20,7 +20,7 @@ export interface Meter {
   measure(name: string, work: Work, options?: StepOptions): Promise<void>;
 }
 
-export type Work = (round: number) => Promise<Partial<Cost> | undefined> | Promise<void>;
+export type Work = (round: number) => Promise<(Partial<Cost> & Stall) | undefined> | Promise<void>;
 
 export interface StepOptions {
   /** How often the work runs. The least value of each figure counts. Default: 1. */
@@ -39,7 +39,12 @@ export interface Cost {
   readonly bytes: number;
 }
 
-export type Step = Cost & Omit<StepOptions, "rounds"> & { readonly name: string };
+/** The longest turn of a node's event loop, in CPU time, if the step has watched a node. */
+export interface Stall {
+  readonly stallMs?: number | undefined;
+}
+
+export type Step = Stall & Cost & Omit<StepOptions, "rounds"> & { readonly name: string };
 
 /** The figure of a step whose result is its output. */
 export function sizeAsJson(result: unknown): Pick<Cost, "bytes"> {

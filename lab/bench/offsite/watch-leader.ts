@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LocalNode } from "@waggle/local-swarm/testing";
+import { median } from "../figures.ts";
 import { longestPause, termOf } from "../orchestration/managers.ts";
 import { watchMemory } from "../watch-memory.ts";
 
@@ -10,6 +11,7 @@ export interface LeaderCost {
   readonly growthMb: number;
   /** The longest turn of its event loop, in CPU time. */
   readonly pauseMs: number;
+  readonly medianWriteMs: number;
   readonly slowestWriteMs: number;
   readonly failedWrites: number;
   readonly elections: number;
@@ -38,14 +40,14 @@ export async function watchLeader<T>(
 }
 
 async function writeUntil({ client }: LocalNode, signal: AbortSignal) {
-  let slowestWriteMs = 0;
+  const writesMs: number[] = [];
   let failedWrites = 0;
   while (!signal.aborted) {
     const startMs = performance.now();
     const Labels = { written: String(startMs) };
     await client.swarm.update((spec) => ({ ...spec, Labels })).catch(() => failedWrites++);
-    slowestWriteMs = Math.max(slowestWriteMs, performance.now() - startMs);
+    writesMs.push(performance.now() - startMs);
     await sleep(WRITE_INTERVAL_MS);
   }
-  return { slowestWriteMs, failedWrites };
+  return { medianWriteMs: median(writesMs), slowestWriteMs: Math.max(...writesMs), failedWrites };
 }
