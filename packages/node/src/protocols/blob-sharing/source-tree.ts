@@ -174,10 +174,14 @@ export class SourceTree {
     return offset === this.#size || (source === "managers" && laggingReports === 0);
   }
 
-  /** Among equal workers that still read, the earliest wins. That keeps the tree shallow. */
+  /**
+   * Among equal workers that still read, the earliest wins, which keeps the tree shallow. But each
+   * worker of a level gets one reader before any gets a second, which would halve its rate.
+   */
   #isBetter(server: TreeNode, other: TreeNode | undefined): boolean {
     if (other === undefined || server.offset > other.offset) return true;
-    return server.offset === this.#size && server.readers < other.readers;
+    if (server.offset < other.offset || server.readers >= other.readers) return false;
+    return server.offset === this.#size || depthOf(server) <= depthOf(other);
   }
 }
 
@@ -185,6 +189,10 @@ function attach(node: TreeNode, source: TreeNode["source"]): void {
   if (typeof node.source === "object") node.source.readers -= 1;
   node.source = source;
   if (typeof source === "object") source.readers += 1;
+}
+
+function depthOf({ source }: TreeNode): number {
+  return typeof source === "object" ? 1 + depthOf(source) : 0;
 }
 
 function isServing({ key, servesUntilMs, complaints }: TreeNode, nowMs: number): boolean {

@@ -28,6 +28,15 @@ test("a thousand readers form three shallow trees", () => {
   expect(Math.max(...nodes.map((node) => pathOf(node).length))).toBe(8);
 });
 
+test("each seed gets one reader before any gets a second", () => {
+  const tree = new SourceTree(SIZE);
+  const nodes = Array.from({ length: 6 }, (_, at) => new TreeNode(`w${at}`));
+  for (const node of nodes) {
+    tree.report(node, { offset: 0, gain: 0, key: "key", isWaiting: true }, 0);
+  }
+  expect(nodes.map(({ readers }) => readers)).toEqual([1, 1, 1, 0, 0, 0]);
+});
+
 test("a seed that two readers have blamed leaves the managers to its successor", () => {
   const tree = new SourceTree(SIZE);
   const nodes = Array.from({ length: 5 }, (_, at) => new TreeNode(`w${at}`));
