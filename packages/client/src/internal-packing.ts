@@ -5,5 +5,5 @@
  */
 export { decodeBlocks, compressForLink, type CompressionOptions } from "./packing/compression.ts";
 export { applyDelta, encodeDelta } from "./packing/delta.ts";
-export { PIECE_BYTES_MAX } from "./packing/limits.ts";
-export { type IndexedBlob, readIndex, writeIndex } from "./packing/pieces.ts";
+export { type GzipLayerOptions, packGzipLayer, unpackGzipLayer } from "./packing/gzip-layer.ts";
+export { coveredBytesOf, type IndexedBlob, readIndex, writeIndex } from "./packing/pieces.ts";

@@ -41,8 +41,8 @@ export type DeployEvent =
   /** The upload of a layer has begun. */
   | { readonly type: "uploading"; readonly source: string; readonly bytes: number }
   /**
-   * Upload progress of a layer, at most every 2 s. Bytes are counted before compression and
-   * deduplication.
+   * Upload progress of a layer, at most every 2 s. Bytes are counted as the Engine or the folder
+   * gives them, before deduplication.
    */
   | {
       readonly type: "upload-progress";

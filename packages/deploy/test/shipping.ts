@@ -6,7 +6,12 @@ import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { type Client, ClientError, type RequestOptions } from "@waggle/client";
-import { applyDelta, decodeBlocks, writeIndex } from "@waggle/client/internal/packing";
+import {
+  applyDelta,
+  decodeBlocks,
+  unpackGzipLayer,
+  writeIndex,
+} from "@waggle/client/internal/packing";
 import type { Source } from "@waggle/compose/stack";
 import { onTestFinished } from "vitest";
 import { createDeployment } from "../src/deployment.ts";
@@ -61,6 +66,8 @@ export async function createLaptop(client: Client, env: Readonly<Record<string, 
   return { home, deployment, events, notices, ship, shipAll };
 }
 
+const notFound = () => new ClientError("refused", "page not found", { status: 404 });
+
 /** A manager with a store in memory, and one node. `request` answers its other routes. */
 export function createManager(request?: Client["request"]) {
   const blobs = new Map<string, Buffer>();
@@ -89,14 +96,22 @@ export function createManager(request?: Client["request"]) {
       return Promise.resolve();
     },
   };
-  const link = { knowsPacking: true, packedBytes: 0, indexed: [] as string[] };
+  const link = {
+    knowsPacking: true,
+    packedBytes: 0,
+    /** The bytes of the last streamed layer that came as a delta. */
+    repackedBytes: 0,
+    indexed: [] as string[],
+    streams: "intact" as "intact" | "refused" | "damaged",
+    streamed: 0,
+  };
   const basesOf = ({ query }: RequestOptions) =>
     String(query?.["bases"])
       .split(",")
       .filter((digest) => created.has(digest))
       .flatMap((digest) => manifestOf(digest).layers);
   const listPieces = (_method: string, _path: string, options: RequestOptions) => {
-    if (!link.knowsPacking) throw new ClientError("refused", "page not found", { status: 404 });
+    if (!link.knowsPacking) throw notFound();
     let end = 0;
     const placed = basesOf(options).map((blob) => ({
       ...blob,
@@ -110,14 +125,33 @@ export function createManager(request?: Client["request"]) {
   };
   const answer: Client["request"] = async (method, path, options = {}) => {
     const [, digest] = /^\/blobs\/(.*)\/packed$/.exec(path) ?? [];
-    if (digest === undefined) return request!(method, path, options);
+    const isStream = path === "/blobs/layers";
+    if (digest === undefined && !isStream) return request!(method, path, options);
+    link.streamed += Number(isStream);
     const packed = await buffer(options.content!);
     link.packedBytes = packed.length;
     const base = Buffer.concat(basesOf(options).map((blob) => blobs.get(blob.digest)!));
-    const content = applyDelta(decodeBlocks(Readable.from([packed])), (position, bytesMax) =>
-      Promise.resolve(base.subarray(position, position + bytesMax)),
+    const apply = (blocks: AsyncIterable<Buffer>) =>
+      applyDelta(blocks, (position, bytesMax) =>
+        Promise.resolve(base.subarray(position, position + bytesMax)),
+      );
+    const blocks = decodeBlocks(Readable.from([packed]));
+    if (digest !== undefined) {
+      const size = Number(options.query?.["size"]);
+      return artifacts.upload({ digest, size, content: apply(blocks) });
+    }
+    if (link.streams === "refused") throw notFound();
+    const layer = await buffer(
+      unpackGzipLayer(blocks, async function* (delta) {
+        const rest = await buffer(apply(delta));
+        link.repackedBytes = rest.length;
+        yield rest;
+      }),
     );
-    return artifacts.upload({ digest, size: Number(options.query?.["size"]), content });
+    if (link.streams === "damaged") layer.reverse();
+    const [Digest, Size] = [digestOf(layer), layer.length];
+    await artifacts.upload({ digest: Digest, size: Size, content: Readable.from([layer]) });
+    return { Digest, Size };
   };
   const node = { Description: { Platform: { OS: "linux", Architecture: "x86_64" } } };
   const client = {

@@ -422,6 +422,16 @@ export interface ArtifactsPort {
    * send whole blobs.
    */
   basesOf?(digests: readonly string[]): UploadBases;
+  /**
+   * Unpacks a layer whose digest the client does not know yet, and stores it under that digest.
+   * Default: clients measure each layer first.
+   *
+   * @param bases - The digests of the artifacts that it may copy from.
+   */
+  uploadLayer?(
+    packed: AsyncIterable<Uint8Array>,
+    bases: readonly string[],
+  ): Promise<{ readonly digest: string; readonly size: number }>;
 }
 
 /**

@@ -34,6 +34,15 @@ export const artifactEndpoints = {
     },
     body: "stream",
   },
+  uploadGzipLayer: {
+    method: "POST",
+    path: "/blobs/layers",
+    summary:
+      "Uploads a layer as gzip, a compressed delta or both. Returns its unpacked digest and size.",
+    query: { bases: "Comma-separated digests of the base artifacts." },
+    body: "stream",
+    response: "json" as Json<{ Digest: string; Size: number }>,
+  },
   createArtifact: {
     method: "PUT",
     path: "/artifacts/:digest",

@@ -35,3 +35,12 @@ export const COMPRESSED_TIME_SHARE_MAX = 0.75;
 
 /** Bytes that a sender leaves uncompressed when compression has not helped. */
 export const PLAIN_SAMPLE_BYTES: number = 4 * LINK_SAMPLE_BYTES;
+
+/**
+ * A link is slow if a sender waits this long for it to take these first bytes of a gzip stream.
+ * Buffers take up to half of them, so the limit is at 40 to 80 Mbit/s.
+ */
+export const LINK_TRIAL_MS = 600;
+
+/** See {@link LINK_TRIAL_MS}. */
+export const LINK_TRIAL_BYTES: number = 6 * 1024 * 1024;

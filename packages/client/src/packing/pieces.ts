@@ -89,6 +89,15 @@ export function keyOf(piece: Buffer): string {
   return hashOf(piece).digest("binary").slice(0, KEY_BYTES);
 }
 
+/** An upper bound for the bytes of the pieces in an index. Each ends before the next one. */
+export function coveredBytesOf(index: PieceIndex): number {
+  const starts = Float64Array.from(index.values()).sort();
+  return starts.reduce(
+    (sum, start, at) => sum + Math.min((starts[at + 1] ?? Infinity) - start, PIECE_BYTES_MAX),
+    0,
+  );
+}
+
 /** A blob, and the position of its first byte among the bases. */
 export interface IndexedBlob {
   readonly position: number;

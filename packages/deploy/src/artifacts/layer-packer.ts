@@ -2,8 +2,9 @@ import { isClientError } from "@waggle/client";
 import { callEndpoint, endpoints, requestTo } from "@waggle/client/internal/endpoints";
 import {
   compressForLink,
+  coveredBytesOf,
   encodeDelta,
-  PIECE_BYTES_MAX,
+  packGzipLayer,
   readIndex,
 } from "@waggle/client/internal/packing";
 import { UPLOAD_BASES_MAX } from "../limits.ts";
@@ -28,11 +29,21 @@ const QUALITIES = [2, 5];
 const KNOWN_SHARE_MIN = 0.02;
 
 /**
+ * How managers answer a gzip stream that they cannot unpack, or a request that they do not know.
+ */
+const REFUSALS = [400, 403, 404, 405, 501];
+
+/**
  * Sends layers compressed, omitting the chunks that the manager already stores in the base
  * artifacts.
  */
 export interface LayerPacker {
   send(blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void>;
+  /**
+   * Sends a layer while its gzip stream of `size` bytes arrives. Resolves to the blob that the
+   * manager has made of it, or to `undefined` if the manager refuses such an upload.
+   */
+  sendGzip(size: number, gzip: AsyncIterable<Uint8Array>): Promise<BlobReference | undefined>;
 }
 
 /**
@@ -57,17 +68,38 @@ export async function openPacker(
     if (!late.aborted) throw error;
   }
   const now = (): number => performance.now();
+  const knownBytes = coveredBytesOf(index);
+  const isWorthSearching = (size: number): boolean => knownBytes >= size * KNOWN_SHARE_MIN;
+  const pack = (size: number, content: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> => {
+    const delta = encodeDelta(content, isWorthSearching(size) ? index : new Map());
+    return compressForLink(delta, { qualities: QUALITIES, now });
+  };
+  const sending = { signal, timeoutMs: UPLOAD_TIMEOUT_MS };
+  let isLinkSlow = false;
   return {
     send: async ({ digest, size }, content) => {
-      const isWorthSearching = index.size * PIECE_BYTES_MAX >= size * KNOWN_SHARE_MIN;
-      const delta = encodeDelta(content, isWorthSearching ? index : new Map());
       await callEndpoint(client, endpoints.uploadPackedBlob, {
+        ...sending,
         params: { digest },
         query: { ...query, size },
-        content: compressForLink(delta, { qualities: QUALITIES, now }),
-        signal,
-        timeoutMs: UPLOAD_TIMEOUT_MS,
+        content: pack(size, content),
       });
+    },
+    sendGzip: async (size, gzip) => {
+      const content = packGzipLayer(gzip, {
+        forwards: !isLinkSlow && !isWorthSearching(size),
+        onSlowLink: () => (isLinkSlow = true),
+        pack: (rest) => pack(size, rest),
+        now,
+      });
+      try {
+        const request = { ...sending, query, content };
+        const stored = await callEndpoint(client, endpoints.uploadGzipLayer, request);
+        return { digest: stored.Digest, size: stored.Size };
+      } catch (error) {
+        if (isClientError(error) && REFUSALS.includes(error.status)) return undefined;
+        throw error;
+      }
     },
   };
 }

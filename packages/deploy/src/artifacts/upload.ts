@@ -65,15 +65,24 @@ export class ArtifactUpload {
   }
 
   async sendLayer(blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void> {
-    const { client, signal, emit } = this.#shipment;
-    const layer = { source: this.#subject.name, bytes: blob.size };
-    emit({ type: "uploading", ...layer });
+    const { client, signal } = this.#shipment;
+    const counted = this.#announce(blob.size, content);
     const packer = await this.#packerFor(blob.size);
-    const counted = withProgress(content, (doneBytes) =>
-      emit({ type: "upload-progress", ...layer, doneBytes }),
-    );
     if (packer !== undefined) await packer.send(blob, counted);
     else await client.artifacts.upload({ ...blob, content: counted }, { signal });
+  }
+
+  /** Whether {@link sendGzip} is of use for a gzip stream of this size. */
+  async takesGzip(size: number): Promise<boolean> {
+    return (await this.#packerFor(size)) !== undefined;
+  }
+
+  /** See {@link LayerPacker.sendGzip}. */
+  async sendGzip(
+    size: number,
+    gzip: AsyncIterable<Uint8Array>,
+  ): Promise<BlobReference | undefined> {
+    return (await this.#packerFor(size))?.sendGzip(size, this.#announce(size, gzip));
   }
 
   /** Makes the manifest, and stores the artifact. Call it when the manager has the layers. */
@@ -109,6 +118,16 @@ export class ArtifactUpload {
       this.#shipment.cache.set(this.#lastKey(), manifest);
     });
     return manifest;
+  }
+
+  /** Reports the start of an upload, and its progress as the result is read. */
+  #announce(bytes: number, content: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+    const { emit } = this.#shipment;
+    const layer = { source: this.#subject.name, bytes };
+    emit({ type: "uploading", ...layer });
+    return withProgress(content, (doneBytes) =>
+      emit({ type: "upload-progress", ...layer, doneBytes }),
+    );
   }
 
   #packerFor(bytes: number): Promise<LayerPacker | undefined> | undefined {

@@ -51,6 +51,8 @@ export interface EngineImage {
   /** In bytes. */
   readonly Size: number;
   readonly Config: ImageConfig;
+  /** Its manifest or index. Only in the image store of containerd, from Engine 28 on. */
+  readonly Descriptor?: { readonly mediaType: string };
   /** The digests of the layers without compression. */
   readonly RootFS: { readonly Layers?: readonly string[] };
 }

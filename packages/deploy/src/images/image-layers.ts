@@ -24,6 +24,12 @@ const FILE_BUFFER_BYTES = 1024 * 1024;
 /** What gets the layers of an image: the managers, or a search. */
 type LayerReceiver = Pick<ArtifactUpload, "expect" | "missing" | "sendLayer">;
 
+/** What takes a layer before its digest is known. */
+type GzipReceiver = Pick<ArtifactUpload, "takesGzip" | "sendGzip">;
+
+/** A layer was read, but not stored. The next export takes it in another way. */
+export class LayerNotTaken extends Error {}
+
 /**
  * Tracks and uploads the layers of one image. A layer's id is the digest of its uncompressed
  * content.
@@ -37,6 +43,7 @@ export class ImageLayers {
   #missing = new Set<string>();
   /** The layers that the manager stores and whose size is known, by id. */
   readonly #stored = new Map<string, BlobReference>();
+  #gzipReceiver: GzipReceiver | undefined;
 
   constructor(
     ids: readonly string[],
@@ -60,6 +67,14 @@ export class ImageLayers {
     for (const [id, blob] of known) {
       if (blob !== undefined && !this.#missing.has(blob.digest)) this.record(id, blob);
     }
+  }
+
+  /**
+   * Passes gzip streams on while they arrive. Call it only if the export has no other layers than
+   * those of `ids`, because nothing checks a stream before it leaves.
+   */
+  streamTo(receiver: GzipReceiver): void {
+    this.#gzipReceiver = receiver;
   }
 
   isStored(id: string): boolean {
@@ -116,16 +131,42 @@ export class ImageLayers {
   }
 
   /**
-   * Processes a blob that may be a layer, and may be compressed. It passes through a file, because
-   * its digest is known only at its end. A zstd blob is uploaded as it is, and the caller must
-   * `record` it.
+   * Processes a blob that may be a layer, and may be compressed. A zstd blob is uploaded as it is,
+   * and the caller must `record` it.
    * @param name - Its name in `docker save`, by which a later run recognises it.
+   * @param size - The bytes of `content`, or 0 if they are not known.
+   * @throws LayerNotTaken, at most in one export.
    */
   async takeUnknown(
     content: AsyncIterable<Buffer>,
-    name?: string,
+    name: string | undefined,
+    size: number,
   ): Promise<BlobReference & { isZstd: boolean }> {
     const { magic, whole } = await peek(content);
+    const streamed = magic.startsWith(GZIP) ? await this.#stream(whole, size) : undefined;
+    const blob = streamed ?? (await this.#takeThroughFile(whole, magic));
+    if (name !== undefined && this.isStored(blob.digest)) this.#cache.set(`saved ${name}`, blob);
+    return { ...blob, isZstd: magic === ZSTD };
+  }
+
+  /** Uploads a gzip stream while it arrives. Reads nothing if it may be a stored layer. */
+  async #stream(gzip: Readable, size: number): Promise<BlobReference | undefined> {
+    const receiver = this.#gzipReceiver;
+    const isNew =
+      this.isLacking() && this.ids.every((id) => this.isStored(id) || this.#missing.has(id));
+    if (!isNew || (await receiver?.takesGzip(size)) !== true) return undefined;
+    const blob = await receiver?.sendGzip(size, gzip);
+    if (blob === undefined || !this.ids.includes(blob.digest)) {
+      this.#gzipReceiver = undefined;
+      throw new LayerNotTaken();
+    }
+    this.#missing.delete(blob.digest);
+    this.record(blob.digest, blob);
+    return blob;
+  }
+
+  /** Measures a blob first, and uploads it if it is a missing layer. */
+  async #takeThroughFile(whole: Readable, magic: string): Promise<BlobReference> {
     const folder = await mkdtemp(join(tmpdir(), "waggle-layer-"));
     const file = join(folder, "layer");
     const read = (): Readable => createReadStream(file, { highWaterMark: FILE_BUFFER_BYTES });
@@ -145,8 +186,7 @@ export class ImageLayers {
       else if (magic === ZSTD && (await this.#upload.missing([blob.digest])).size > 0) {
         await this.#upload.sendLayer(blob, read());
       }
-      if (name !== undefined && this.isStored(blob.digest)) this.#cache.set(`saved ${name}`, blob);
-      return { ...blob, isZstd: magic === ZSTD };
+      return blob;
     } finally {
       await rm(folder, { recursive: true, force: true });
     }

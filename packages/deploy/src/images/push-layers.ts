@@ -9,8 +9,8 @@ import type { Engine, EngineImage } from "./engines.ts";
 import type { ImageLayers } from "./image-layers.ts";
 
 /**
- * Timeout for the Engine's push of new layers. Afterwards, the deployment falls back to
- * `docker save`.
+ * Time for which the Engine's push of new layers may stand still. Afterwards, the deployment falls
+ * back to `docker save`.
  */
 const PUSH_TIMEOUT_MS = 60_000;
 
@@ -37,7 +37,7 @@ export async function pushLayers(
   const stopListening = onAbort(signal, end);
   // Other users of the machine reach the port too, but do not know the name.
   const repository = `waggle-${randomUUID()}`;
-  const receive = createReceiver(`/v2/${repository}/blobs/`, layers);
+  const receive = createReceiver(`/v2/${repository}/blobs/`, layers, () => timer.refresh());
   const requests: Promise<void>[] = [];
   const server = createServer((request, response) => {
     requests.push(receive(request, response).then(endIfComplete, end));
@@ -65,8 +65,15 @@ export async function pushLayers(
 function createReceiver(
   blobs: string,
   layers: ImageLayers,
+  onProgress: () => void,
 ): (request: IncomingMessage, response: ServerResponse) => Promise<void> {
   const received = new Set<string>();
+  async function* read(request: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+    for await (const chunk of request) {
+      onProgress();
+      yield chunk;
+    }
+  }
   return async (request, response) => {
     const { pathname, searchParams } = new URL(request.url ?? "", "http://localhost");
     const { method } = request;
@@ -78,8 +85,9 @@ function createReceiver(
       // The image store of containerd sends a whole blob with its digest. The classic store names
       // it in an empty request.
       const { size } = await layers.takeUnknown(
-        request,
+        read(request),
         digest === "" ? undefined : savedNameOf(digest),
+        Number(request.headers["content-length"] ?? 0),
       );
       received.add(digest);
       const headers = { location, range: `0-${size}`, "docker-content-digest": digest };

@@ -6,7 +6,7 @@ import type { ShipContext } from "../artifacts/ship-context.ts";
 import { ArtifactUpload } from "../artifacts/upload.ts";
 import { ENGINE_WORK_TIMEOUT_MS, PUSH_FROM_BYTES } from "../limits.ts";
 import type { Engine, EngineImage } from "./engines.ts";
-import { ImageLayers } from "./image-layers.ts";
+import { ImageLayers, LayerNotTaken } from "./image-layers.ts";
 import { pushLayers } from "./push-layers.ts";
 
 /**
@@ -31,6 +31,9 @@ const SETTINGS = [
 const PUSH_COST = 8;
 
 const CONFIG_TYPE = "application/vnd.oci.image.config.v1+json";
+
+/** The media types of OCI and Docker for an image of one platform. */
+const SINGLE_MANIFEST = /\.manifest\.v[12]\+json$/;
 
 /** A name for an image that Engines accept. */
 export function repositoryOf(name: string): string {
@@ -75,6 +78,9 @@ export async function shipLayers(
   const upload = new ArtifactUpload(shipment, { kind: "image", name, layers: ids, running });
   return shipment.locks.hold(ids, async (release) => {
     const layers = new ImageLayers(ids, upload, shipment.cache, release);
+    // The export of an index may have the layers of other platforms, which nobody has searched for
+    // secret files.
+    if (SINGLE_MANIFEST.test(image.Descriptor?.mediaType ?? "")) layers.streamTo(upload);
     await layers.findStored();
     if (layers.isLacking()) upload.expect(image.Size - layers.storedBytes());
     await exportLayers(shipment, engine, image, layers);
@@ -97,7 +103,11 @@ export async function exportLayers(
   if (!layers.isComplete() && isSmallChange && mayPush) {
     await pushLayers(shipment, engine, image, layers);
   }
-  if (!layers.isComplete()) await saveLayers(shipment, engine, image, layers);
+  if (layers.isComplete()) return;
+  await saveLayers(shipment, engine, image, layers).catch((error: unknown) => {
+    if (!(error instanceof LayerNotTaken)) throw error;
+    return saveLayers(shipment, engine, image, layers);
+  });
 }
 
 /**
@@ -158,7 +168,7 @@ async function saveLayers(
     const digest = bySize ?? name.replace("blobs/sha256/", "sha256:");
     if (layers.ids.includes(digest)) return layers.takePlain({ digest, size }, () => content);
     if (layers.isStoredAs(name)) return;
-    const { isZstd, ...blob } = await layers.takeUnknown(content, name);
+    const { isZstd, ...blob } = await layers.takeUnknown(content, name, size);
     if (isZstd) withZstd.set(name, blob);
   };
   let names: readonly string[] = [];

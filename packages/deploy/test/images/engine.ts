@@ -39,6 +39,9 @@ export async function startEngine(layout: Layout, Architecture = "amd64") {
     env: { DOCKER_HOST: `unix://${path}` },
     layers: [Buffer.alloc(300_000, "base"), Buffer.from("code")],
     others: new Map<string, Buffer[]>(),
+    /** Layers that are exported, but belong to another platform. */
+    foreignLayers: [] as Buffer[],
+    Descriptor: undefined as { mediaType: string } | undefined,
     saves: 0,
     builds: 0,
     Components: [] as { Name: string }[],
@@ -69,7 +72,7 @@ export async function startEngine(layout: Layout, Architecture = "amd64") {
       engine.builds++;
       engine.incomplete = undefined;
     }
-    const { incomplete, RepoDigests, Components } = engine;
+    const { incomplete, RepoDigests, Components, Descriptor, foreignLayers } = engine;
     const image = {
       Id,
       aux: { ID: Id },
@@ -77,6 +80,7 @@ export async function startEngine(layout: Layout, Architecture = "amd64") {
       RootFS,
       RepoTags: ["web"],
       RepoDigests,
+      Descriptor,
       Size: 0,
     };
     const empty = incomplete === "description" &&
@@ -90,7 +94,8 @@ export async function startEngine(layout: Layout, Architecture = "amd64") {
     } else if (url.includes("/images/") && !engine.isPulled) response.writeHead(404).end("{}");
     else if (url.endsWith("/get")) {
       engine.saves++;
-      void save(layout, layers.slice(incomplete ? 1 : 0)).then((archive) => response.end(archive));
+      const exported = [...foreignLayers, ...layers.slice(incomplete ? 1 : 0)];
+      void save(layout, exported).then((archive) => response.end(archive));
     } else {
       response.end(JSON.stringify({ ...image, Os: "linux", Arch: "amd64", Components, ...empty }));
     }

@@ -33,6 +33,12 @@ export function addArtifactHandlers(router: Router): void {
     await upload(exchange, await loadUploadBases(exchange));
     return empty(201);
   });
+  router.serve(endpoints.uploadGzipLayer, "deploy", async (exchange) => {
+    const [store, bases] = [storeOf(exchange), await allowedBases(exchange)];
+    const blob = await store.uploadLayer?.(bodyOf(exchange), bases);
+    if (blob === undefined) throw unimplemented("this node takes no packed uploads");
+    return json({ Digest: blob.digest, Size: blob.size });
+  });
   // Records who uploaded which blob. Knowing a digest proves nothing, since every user can read
   // those of running images. Only uploading the manifest proves that a user has the image.
   const uploads = new Set<string>();
@@ -88,8 +94,7 @@ async function copy(exchange: ExchangeFor<"copyImage">): Promise<ReplyFor<"copyI
  * Returns the base artifacts for a delta upload. An upload could reveal their content, so a user
  * gets only those that the user may run.
  */
-async function loadUploadBases(exchange: Exchange): Promise<UploadBases> {
-  const { caller, ports, query } = exchange;
+async function allowedBases({ caller, ports, query }: Exchange): Promise<string[]> {
   const named = (query.get("bases") ?? "").split(",").filter(Boolean).map(digestOf);
   if (named.length > UPLOAD_BASES_MAX) {
     throw new EngineApiError(400, `an upload can have at most ${UPLOAD_BASES_MAX} bases`);
@@ -100,21 +105,30 @@ async function loadUploadBases(exchange: Exchange): Promise<UploadBases> {
       allowed.push(digest);
     }
   }
+  return allowed;
+}
+
+async function loadUploadBases(exchange: Exchange): Promise<UploadBases> {
+  const allowed = await allowedBases(exchange);
   const bases = storeOf(exchange).basesOf?.(allowed);
   if (bases === undefined) throw unimplemented("this node takes no packed uploads");
   return bases;
 }
 
 async function upload(exchange: Exchange, bases?: UploadBases): Promise<void> {
-  const { request, params, query } = exchange;
+  const { params, query } = exchange;
   const store = storeOf(exchange);
   const size = query.get("size") ?? "";
   if (!/^\d{1,15}$/.test(size)) throw new EngineApiError(400, "size must be a number of bytes");
   const blob = { digest: digestOf(params["digest"]), size: Number(size) };
+  const body = bodyOf(exchange);
+  await store.upload(blob, bases?.unpack(body) ?? body, bases);
+}
+
+function bodyOf({ request }: Exchange): AsyncIterable<Uint8Array> {
   // An upload reserves disk space, so a stalled one must time out.
   limitIdleUpload(request, UPLOAD_IDLE_MS_MAX);
-  const body = request.iterator({ destroyOnReturn: false });
-  await store.upload(blob, bases?.unpack(body) ?? body, bases);
+  return request.iterator({ destroyOnReturn: false });
 }
 
 async function readDigests({ request }: Exchange): Promise<string[]> {

@@ -74,6 +74,7 @@ const ABOUT_SHOP: Readonly<Record<string, readonly [path: string, body?: object]
   "GET /distribution/*": null,
   "POST /blobs/missing": null,
   "POST /blobs/pieces": null,
+  "POST /blobs/layers": null,
   "PUT /blobs/:digest": null,
   "PUT /blobs/:digest/packed": null,
   "PUT /artifacts/:digest": null,

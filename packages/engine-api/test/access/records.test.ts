@@ -20,6 +20,10 @@ beforeEach(async () => {
     upload: () => Promise.resolve(),
     create,
     has: () => Promise.resolve(true),
+    uploadLayer: (_packed: unknown, digests: readonly string[]) => {
+      bases.push(digests);
+      return Promise.resolve({ digest: "", size: 0 });
+    },
     basesOf: (digests: readonly string[]) => {
       bases.push(digests);
       return {
@@ -163,8 +167,9 @@ test("an upload can neither list nor copy from the image of another stack", asyn
   for (const user of ["deploy", "other"] as const) {
     await users.call(user, `POST /blobs/pieces?bases=${digest}`, []);
     await users.call(user, `PUT /blobs/${digest}/packed?size=1&bases=${digest}`, "m");
+    await users.call(user, `POST /blobs/layers?bases=${digest}`, "m");
   }
-  expect(bases).toEqual([[digest], [digest], [], []]);
+  expect(bases).toEqual([[digest], [digest], [digest], [], [], []]);
   // A packed manifest does not show that the user has it.
   expect((await users.call("other", `PUT /artifacts/${digest}`)).status).toBe(403);
 });

@@ -91,14 +91,17 @@ export class ArtifactStore implements ArtifactsPort {
     bases?: UploadBases,
   ): Promise<void> {
     await this.#checkSpaceAfter(this.#files.write(blob, content));
-    this.own.want(blob.digest);
-    if (blob.size < EARLY_COPY_BYTES_MIN) return;
-    const delta = bases instanceof DeltaBases ? await this.#storeDelta(blob, bases) : undefined;
-    // The other managers replicate this blob while the client sends the next. `create` reports
-    // failures.
-    for (const other of this.#others()) {
-      other.copy([blob], this.own.nodeId, this.#stopped.signal, delta).catch(() => undefined);
-    }
+    await this.#keepAndSpread(blob, bases);
+  }
+
+  async uploadLayer(
+    packed: AsyncIterable<Uint8Array>,
+    digests: readonly string[],
+  ): Promise<BlobReference> {
+    const bases = this.basesOf(digests);
+    const blob = await this.#checkSpaceAfter(this.#files.writeUnknown(bases.unpackLayer(packed)));
+    await this.#keepAndSpread(blob, bases);
+    return blob;
   }
 
   basesOf(digests: readonly string[]): DeltaBases {
@@ -172,6 +175,19 @@ export class ArtifactStore implements ArtifactsPort {
   }
 
   /**
+   * The other managers copy an uploaded blob while the client sends the next. `create` reports
+   * failures.
+   */
+  async #keepAndSpread(blob: BlobReference, bases: UploadBases | undefined): Promise<void> {
+    this.own.want(blob.digest);
+    if (blob.size < EARLY_COPY_BYTES_MIN) return;
+    const delta = bases instanceof DeltaBases ? await this.#storeDelta(blob, bases) : undefined;
+    for (const other of this.#others()) {
+      other.copy([blob], this.own.nodeId, this.#stopped.signal, delta).catch(() => undefined);
+    }
+  }
+
+  /**
    * Stores a small delta upload as a blob of its own, from which the other managers rebuild the
    * full blob. No artifact references it, so it is deleted after a day.
    */
@@ -218,7 +234,7 @@ export class ArtifactStore implements ArtifactsPort {
   }
 
   /** Rechecks the disk space after a write, whether or not it succeeded. */
-  #checkSpaceAfter(write: Promise<void>): Promise<void> {
+  #checkSpaceAfter<T>(write: Promise<T>): Promise<T> {
     return write.finally(() => this.#replicator.check([]));
   }
 

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { createHash, type Hash } from "node:crypto";
 import { join } from "node:path";
 import { createNodeVfs, type Vfs, type VfsFile } from "@waggle/raft-storage/file";
 import { withPeriodicGc } from "@waggle/swarm-agent/internal";
@@ -103,7 +103,7 @@ export class BlobFiles {
     } catch (error) {
       if (codeOf(error) !== "EIO") throw error;
     }
-    const isDamaged = `sha256:${hash.digest("hex")}` !== digest;
+    const isDamaged = digestOf(hash) !== digest;
     if (isDamaged) await this.remove(digest);
     return isDamaged;
   }
@@ -119,17 +119,41 @@ export class BlobFiles {
 
   /** Like {@link write}, for a stream that fails by itself unless it matches the digest. */
   async writeChecked(blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void> {
-    const name = `${(this.#writes += 1)}.${blob.digest.slice(-12)}.part`;
+    const { digest, size } = blob;
+    await this.#store(requireSize(blob, content), digest.slice(-12), size, () => digest);
+  }
+
+  /** Like {@link write}, for content whose digest and size are known only at its end. */
+  writeUnknown(content: AsyncIterable<Uint8Array>): Promise<BlobReference> {
+    const hash = createHash("sha256");
+    return this.#store(hashing(content, hash), "new", undefined, () => digestOf(hash));
+  }
+
+  remove(digest: string): Promise<void> {
+    return this.#disk.remove(this.#pathOf(digest));
+  }
+
+  /** @param finalDigest - Called after the content has ended. */
+  async #store(
+    content: AsyncIterable<Uint8Array>,
+    label: string,
+    knownSize: number | undefined,
+    finalDigest: () => string,
+  ): Promise<BlobReference> {
+    const name = `${(this.#writes += 1)}.${label}.part`;
     const path = join(this.#folder, name);
-    const claim = { bytes: blob.size };
+    // Without a size, the claim covers the bytes until it is renewed.
+    const claim = { bytes: knownSize ?? BLOB_SYNC_BYTES + BLOB_WRITE_BYTES };
     this.#partial.add(name);
     try {
       await this.room.claim(claim);
       await this.#vfs.makeDirectory(this.#folder);
       const file = await this.#vfs.open(path, "create");
-      await this.#fill(file, blob, content, claim).finally(() => file.close());
-      await this.#vfs.rename(path, this.#pathOf(blob.digest));
+      const size = await this.#fill(file, knownSize, content, claim).finally(() => file.close());
+      const digest = finalDigest();
+      await this.#vfs.rename(path, this.#pathOf(digest));
       await this.#serialize(() => this.#vfs.syncDirectory(this.#folder));
+      return { digest, size };
     } catch (error) {
       await this.#disk.remove(path).catch(() => undefined);
       throw error;
@@ -139,28 +163,24 @@ export class BlobFiles {
     }
   }
 
-  remove(digest: string): Promise<void> {
-    return this.#disk.remove(this.#pathOf(digest));
-  }
-
+  /** Resolves to the size of the file. */
   async #fill(
     file: VfsFile,
-    { digest, size }: BlobReference,
+    size: number | undefined,
     content: AsyncIterable<Uint8Array>,
     claim: { bytes: number },
-  ): Promise<void> {
+  ): Promise<number> {
     let [written, synced] = [0, 0];
     // One sync runs while the next bytes are written.
     let syncing = Promise.resolve();
     try {
-      const batchBytes = Math.min(size + 1, BLOB_WRITE_BYTES);
+      const batchBytes = Math.min((size ?? Infinity) + 1, BLOB_WRITE_BYTES);
       for await (const chunk of inBatches(withPeriodicGc(content), batchBytes)) {
-        if (written + chunk.length > size) throw mismatch(digest, size);
         for (let at = 0; at < chunk.length;) {
           at += await file.write(chunk.subarray(at), written + at);
         }
         written += chunk.length;
-        claim.bytes = size - written;
+        if (size !== undefined) claim.bytes = size - written;
         if (written - synced < BLOB_SYNC_BYTES) continue;
         await syncing;
         await this.room.claim(claim);
@@ -170,8 +190,8 @@ export class BlobFiles {
     } finally {
       await syncing;
     }
-    if (written < size) throw mismatch(digest, size);
     await this.#serialize(() => file.sync());
+    return written;
   }
 
   async *#chunks(digest: string, offset: number, size: number): AsyncGenerator<Uint8Array, void> {
@@ -222,11 +242,34 @@ async function* verifyDigest(
   content: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {
   const hash = createHash("sha256");
+  yield* hashing(content, hash);
+  if (digestOf(hash) !== digest) throw mismatch(digest, size);
+}
+
+async function* requireSize(
+  { digest, size }: BlobReference,
+  content: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
+  let bytes = 0;
+  for await (const chunk of content) {
+    if ((bytes += chunk.length) > size) break;
+    yield chunk;
+  }
+  if (bytes !== size) throw mismatch(digest, size);
+}
+
+async function* hashing(
+  content: AsyncIterable<Uint8Array>,
+  hash: Hash,
+): AsyncGenerator<Uint8Array> {
   for await (const chunk of content) {
     hash.update(chunk);
     yield chunk;
   }
-  if (`sha256:${hash.digest("hex")}` !== digest) throw mismatch(digest, size);
+}
+
+function digestOf(hash: Hash): string {
+  return `sha256:${hash.digest("hex")}`;
 }
 
 function mismatch(digest: string, size: number): NodeError {

@@ -4,6 +4,7 @@ import {
   applyDelta,
   decodeBlocks,
   type IndexedBlob,
+  unpackGzipLayer,
   writeIndex,
 } from "@waggle/client/internal/packing";
 import { withPeriodicGc } from "@waggle/swarm-agent/internal";
@@ -57,15 +58,20 @@ export class DeltaBases {
   }
 
   /** The content of a packed upload. @throws NodeError `invalid-argument`, `unavailable` */
-  async *unpack(packed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-    try {
-      const blocks = decodeBlocks(this.#captureDelta(packed));
-      yield* applyDelta(blocks, (position, bytesMax) => this.#at(position, bytesMax));
-    } catch (cause) {
-      if (!(cause instanceof RangeError)) throw cause;
-      const message = `the upload cannot be unpacked: ${cause.message}. Nothing was stored.`;
-      throw new NodeError("invalid-argument", message, { cause });
-    }
+  unpack(packed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    return refusingDamage(this.#apply(decodeBlocks(this.#captureDelta(packed))));
+  }
+
+  /** Like {@link unpack}, for an upload that may begin with a gzip stream. */
+  async *unpackLayer(packed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    const blocks = decodeBlocks(this.#captureDelta(packed));
+    yield* refusingDamage(unpackGzipLayer(blocks, (rest) => this.#apply(rest)));
+    // Only an upload whose first block is empty is a delta too.
+    if (this.delta?.subarray(0, 3).some(Boolean) === true) this.delta = undefined;
+  }
+
+  #apply(blocks: AsyncIterable<Buffer>): AsyncIterable<Uint8Array> {
+    return applyDelta(blocks, (position, bytesMax) => this.#at(position, bytesMax));
   }
 
   async *#captureDelta(packed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
@@ -120,5 +126,15 @@ export class DeltaBases {
       "unavailable",
       "this manager lacks a layer that the upload builds on. Nothing was stored. Deploy again.",
     );
+  }
+}
+
+async function* refusingDamage(content: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  try {
+    yield* content;
+  } catch (cause) {
+    if (!(cause instanceof RangeError)) throw cause;
+    const message = `the upload cannot be unpacked: ${cause.message}. Nothing was stored.`;
+    throw new NodeError("invalid-argument", message, { cause });
   }
 }
