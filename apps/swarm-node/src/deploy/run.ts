@@ -65,18 +65,17 @@ export async function runDeploy(
   const project = await readForDeployment(client, files);
   const { name } = project.model;
   if (io.report) io.report.stack = name;
-  // Read beside the builds. A new stack has none yet, and a failed read only repeats the summary.
-  const earlierRisks =
-    flags.dryRun || flags.detach
-      ? Promise.resolve([])
-      : readRiskCodes(client, name, io).catch(() => []);
+  let risks: Promise<string[]> | undefined =
+    flags.dryRun || flags.detach ? Promise.resolve([]) : undefined;
+  // A new stack has none yet, and a failed read only repeats the summary.
+  const earlierRisks = () => (risks ??= readRiskCodes(client, name, io).catch(() => []));
   const deployOptions = (emit: (event: DeployEvent) => void): DeployOptions => ({
     ...optionsOf(flags, io),
     confirm: async () => {
       const agrees = await confirmPlan(flags, io);
       const readAgain = (stack: string) =>
         repeatWhileDown({ ...io, emit }, () => client.variables.values(stack));
-      if (agrees) await Promise.all([requireSameVariables(project, readAgain), earlierRisks]);
+      if (agrees) await earlierRisks().then(() => requireSameVariables(project, readAgain));
       return agrees;
     },
     message: flags.message,
@@ -91,6 +90,8 @@ export async function runDeploy(
       // Check after the project is validated, so that its errors are reported first, and before a
       // build is wasted.
       if (event.type === "translated") requireConsent(flags, io);
+      // The connection is idle during a build. A second one would start ssh and Node.js again.
+      if (event.type === "building") void earlierRisks();
       if (event.type === "planned") io.out(renderOverrides(project));
     },
   });
@@ -105,7 +106,7 @@ export async function runDeploy(
   );
   await printResult({ ...io, client, emit: createProgressPrinter(name, io) }, result, flags);
   if (result.revision !== undefined && !flags.detach) {
-    await printRiskSummary(client, name, io, await earlierRisks);
+    await printRiskSummary(client, name, io, await earlierRisks());
   }
 }
 

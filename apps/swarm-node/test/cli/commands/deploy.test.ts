@@ -1,5 +1,7 @@
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { mkdir, writeFile } from "node:fs/promises";
-import { beforeAll, describe, expect, test } from "vitest";
+import type { ClientRequest } from "node:http";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { createProgram } from "../../../src/cli/program.ts";
 import { messageOf } from "../../../src/errors.ts";
 import type { CliIo } from "../../../src/io/cli-io.ts";
@@ -66,9 +68,15 @@ describe("deploy", { timeout: TIMEOUT_MS }, () => {
 
   test("runs the folder after a yes, and a second time restarts nothing", async () => {
     const confirm = () => Promise.resolve(true);
+    const paths: string[] = [];
+    const note = (event: unknown) => paths.push((event as { request: ClientRequest }).request.path);
+    subscribe("http.client.request.created", note);
+    onTestFinished(() => void unsubscribe("http.client.request.created", note));
     expect(await deploy(["-m", "Go live"], { confirm })).toMatch(
       /Revision 1 of notes is deployed\.\nnotes has \d risks: quorum, no-backup, no-alerts.*\n$/,
     );
+    // The earlier risks are not read beside the first requests, on a second connection.
+    expect(paths.join()).toMatch(/^(?!.*status.*plan).*plan.*status.*notes\/deploy/);
     await expect.poll(() => cli("stack logs --raw notes")).toBe("first\n");
     expect(await deploy(["--yes", "-m", "Again"])).toMatch(
       /No changes[^]*revision 1 keeps its commit/,
