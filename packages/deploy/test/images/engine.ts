@@ -37,7 +37,7 @@ export async function startEngine(layout: Layout, Architecture = "amd64") {
   const path = join(await folderWith(), "docker.sock");
   const engine = {
     env: { DOCKER_HOST: `unix://${path}` },
-    layers: [Buffer.alloc(300_000, "base"), Buffer.from("code")],
+    layers: [Buffer.alloc(300_000, "base"), Buffer.from("code")] as Buffer[],
     others: new Map<string, Buffer[]>(),
     /** Layers that are exported, but belong to another platform. */
     foreignLayers: [] as Buffer[],
