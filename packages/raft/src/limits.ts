@@ -290,6 +290,15 @@ export const REPORT_INTERVAL_MS = 200;
 export const HIGH_WATER_MARK_SAVE_MS = 5_000;
 
 /**
+ * Time without work after which the only member of a group ticks rarely. By then it has hashed its
+ * state, and saved its high-water mark.
+ */
+export const IDLE_AFTER_MS = 6_000;
+
+/** Interval of the ticks of such a member. */
+export const IDLE_TICK_MS = 30_000;
+
+/**
  * Election timeouts without a leader after which a member whose peers belong to another group stops
  * with `wrong-store`.
  */

@@ -114,7 +114,7 @@ export class RaftNodeImpl implements RaftNode {
     const { signal, timeoutMs = READ_TIMEOUT_MS_DEFAULT } = options;
     const deadlineMs = this.#replica.options.clock.now() + timeoutMs;
     const done = this.#replica.reads.add({ deadlineMs, signal });
-    this.#replica.schedule();
+    this.#replica.scheduleBrief();
     return done;
   }
 

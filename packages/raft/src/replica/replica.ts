@@ -21,6 +21,7 @@ import { stoppedError } from "./base/call-errors.ts";
 import { Leadership } from "./base/leadership.ts";
 import type { Monitor } from "./base/monitor.ts";
 import type { ReplicaState } from "./base/state.ts";
+import { Ticker } from "./base/ticker.ts";
 import { CommitHandler } from "./commits/commits.ts";
 import { DurableMembers } from "./commits/durable-members.ts";
 import { Inbox } from "./inbox.ts";
@@ -77,13 +78,13 @@ export class Replica {
   /** In the order in which each tick runs them. */
   readonly #monitors: readonly Monitor[];
   readonly #received: ReceivedSnapshots;
+  readonly #ticker: Ticker;
   readonly #proposalDelay = new BatchDelay(this);
   readonly #readDelay = new BatchDelay(this);
   #iterationEnd = Promise.withResolvers<undefined>();
   #scheduled = false;
   #state: ReplicaState = "running";
   #failure: unknown;
-  #cancelTick: () => void = () => undefined;
 
   constructor({ options, core, store, initial, identity }: ReplicaDependencies) {
     const { events, leadership, reports } = this;
@@ -154,6 +155,7 @@ export class Replica {
     this.commits = new CommitHandler(this, new DurableMembers({ core, writer }));
     this.#disk = new DiskStallDetector({ options, core, writer, events });
     this.inbound = this.#createInbound();
+    this.#ticker = new Ticker(this, writer, () => this.#tick());
     this.#monitors = [
       this.#disk,
       this.formats,
@@ -199,12 +201,13 @@ export class Replica {
 
   start(): void {
     this.reports.start();
-    this.#armTick();
+    this.#ticker.start();
     this.schedule();
   }
 
   /** Resolves when the main loop becomes idle. */
   turn(): Promise<undefined> {
+    this.#ticker.wake();
     return this.#iterationEnd.promise;
   }
 
@@ -213,6 +216,12 @@ export class Replica {
    * then is batched.
    */
   schedule(): void {
+    this.#ticker.wake();
+    this.scheduleBrief();
+  }
+
+  /** Like {@link schedule}, for input that an idle node handles within one iteration. */
+  scheduleBrief(): void {
     if (this.#scheduled || this.#state !== "running") return;
     this.#scheduled = true;
     this.options.soon(() => this.#run());
@@ -222,7 +231,7 @@ export class Replica {
   halt(state: Exclude<ReplicaState, "running">): void {
     if (this.#state !== "running") return;
     this.#state = state;
-    this.#cancelTick();
+    this.#ticker.stop();
     this.#proposalDelay.reset();
     this.#readDelay.reset();
     this.#writer.stop();
@@ -266,6 +275,7 @@ export class Replica {
       this.fail(error);
     }
     this.#scheduled = false;
+    if (this.reads.count > 0) this.#ticker.wake();
     this.#received.dropUnwanted();
     const ended = this.#iterationEnd;
     this.#iterationEnd = Promise.withResolvers();
@@ -350,6 +360,7 @@ export class Replica {
   #onApplied(batch: AppliedBatch): void {
     const { results, position } = batch;
     for (const applied of results) this.proposals.applied(applied, applied.result);
+    this.#ticker.wake();
     if (this.proposals.hasWaiting) this.schedule();
     this.submissions.applied(batch);
     this.reads.applied(position.index);
@@ -375,16 +386,15 @@ export class Replica {
     this.schedule();
   }
 
-  #armTick(): void {
-    const { clock, tickMs } = this.options;
-    this.#cancelTick = clock.setTimer(tickMs, () => {
-      this.#feed(() => {
-        this.core.tick();
-        this.#writer.flush();
-        const nowMs = clock.now();
-        for (const monitor of this.#monitors) monitor.tick(nowMs);
-        this.#armTick();
-      });
-    });
+  #tick(): void {
+    try {
+      this.core.tick();
+      this.#writer.flush();
+      const nowMs = this.options.clock.now();
+      for (const monitor of this.#monitors) monitor.tick(nowMs);
+    } catch (error) {
+      this.fail(error);
+    }
+    this.scheduleBrief();
   }
 }

@@ -52,6 +52,10 @@ export class Submissions {
     this.#deps = deps;
   }
 
+  get count(): number {
+    return this.#all.size;
+  }
+
   add(data: Uint8Array, request: ReadRequest): Promise<ProposalResult> {
     const { pendingProposalsMax, pendingBytesMax } = this.#deps.options.limits;
     const { size } = this.#all;
