@@ -7,6 +7,8 @@ const SILENCE_TICK_MS = 500;
 const SESSION_LATE_MS = 7_500;
 /** Time between two reports to the leader while no session is late. */
 const LATE_REPORT_INTERVAL_MS = 2_000;
+/** A timer that is later than this shows that the manager is slow. */
+const TIMER_LATE_MS = 100;
 
 interface WatchedSession {
   readonly nodeId: string;
@@ -31,6 +33,8 @@ export class LateSessionWatch {
    * for that time.
    */
   #tickedMs = 0;
+  /** The running timer. It stands for several ticks if none of them would report anything. */
+  #step = { startedAtMs: 0, lengthMs: SILENCE_TICK_MS };
   #reportedAtMs = -Infinity;
   #isReporting = false;
   #cancelTimer: (() => void) | undefined;
@@ -41,8 +45,8 @@ export class LateSessionWatch {
 
   /** Starts watching a new session whose agent sends heartbeats. */
   add(session: WatchedSession): void {
-    this.#heardAtMs.set(session, this.#tickedMs + SILENCE_TICK_MS);
-    if (this.#cancelTimer === undefined) this.#schedule();
+    if (this.#cancelTimer === undefined) this.#schedule(SILENCE_TICK_MS);
+    this.#heardAtMs.set(session, this.#nowMs() + SILENCE_TICK_MS);
   }
 
   heard(session: WatchedSession): void {
@@ -62,31 +66,52 @@ export class LateSessionWatch {
     return silentMs;
   }
 
+  /** `#tickedMs`, with the ticks that have passed within the running timer. */
+  #nowMs(): number {
+    const { startedAtMs, lengthMs } = this.#step;
+    const passedMs = Math.min(this.#options.clock.now() - startedAtMs, lengthMs - SILENCE_TICK_MS);
+    return this.#tickedMs + passedMs - (passedMs % SILENCE_TICK_MS);
+  }
+
   #silenceOf(session: WatchedSession): number {
-    return Math.max(0, this.#tickedMs - (this.#heardAtMs.get(session) ?? Infinity));
+    return Math.max(0, this.#nowMs() - (this.#heardAtMs.get(session) ?? Infinity));
   }
 
   #isLate(session: WatchedSession): boolean {
     return this.#silenceOf(session) >= SESSION_LATE_MS;
   }
 
-  #schedule(): void {
-    this.#cancelTimer = this.#options.clock.setTimer(SILENCE_TICK_MS, () => {
-      this.#tickedMs += SILENCE_TICK_MS;
-      this.#schedule();
-      if (!this.#isReporting) void this.#report();
+  #schedule(lengthMs: number): void {
+    const { clock } = this.#options;
+    const startedAtMs = clock.now();
+    this.#step = { startedAtMs, lengthMs };
+    this.#cancelTimer = clock.setTimer(lengthMs, () => {
+      const nowMs = clock.now();
+      const isSlow = nowMs - startedAtMs - lengthMs > TIMER_LATE_MS;
+      const isDue =
+        lengthMs === LATE_REPORT_INTERVAL_MS ||
+        nowMs - this.#reportedAtMs >= LATE_REPORT_INTERVAL_MS;
+      this.#tickedMs += lengthMs;
+      const maySkip = isDue && !isSlow && !this.#isReporting && this.#staysCalm();
+      this.#schedule(maySkip ? LATE_REPORT_INTERVAL_MS : SILENCE_TICK_MS);
+      if (!this.#isReporting) void this.#report(isDue);
     });
   }
 
-  async #report(): Promise<void> {
+  /** Whether no session can be late before the next regular report. */
+  #staysCalm(): boolean {
+    const [oldestMs = Infinity] = this.#heardAtMs.values();
+    const silentMs = this.#tickedMs + LATE_REPORT_INTERVAL_MS - oldestMs;
+    return this.#reported.size === 0 && silentMs < SESSION_LATE_MS;
+  }
+
+  async #report(isDue: boolean): Promise<void> {
     const { leader, managerId, clock } = this.#options;
     for (const session of this.#heardAtMs.keys()) {
       if (!this.#isLate(session)) break;
       this.#reported.add(session);
     }
-    if (this.#reported.size === 0 && clock.now() - this.#reportedAtMs < LATE_REPORT_INTERVAL_MS) {
-      return;
-    }
+    if (this.#reported.size === 0 && !isDue) return;
     this.#reportedAtMs = clock.now();
     const answered = [...this.#reported].filter((session) => !this.#isLate(session));
     const sessions = Array.from(this.#reported, (session) => ({
