@@ -7,8 +7,8 @@ import type { Kernel } from "./kernel.ts";
 import type { Reconciler } from "./reconciler.ts";
 
 /** Lists what the monitors leave out, because traffic causes many events of these kinds. */
-const LIST_UNMONITORED =
-  "ip -4 route show default && ip neigh show nud permanent && bridge fdb show";
+const LIST_UNMONITORED = "ip -batch - && exec bridge fdb show";
+const IP_BATCH = "route show default\nneigh show nud permanent\n";
 
 /** A forwarding entry that a bridge has learned from traffic. */
 const LEARNED_ENTRY = /^\S+ dev \S+ (?:vlan \d+ )?master \S+ *\n/gm;
@@ -52,7 +52,7 @@ export class DriftCheck {
     // The listing leaves out IPv6 networks, and iptables-legacy sends no events.
     if (reconciler.routesIpv6 || (await system.readSetting(LEGACY_TABLES))) return undefined;
     if (monitor.eventCount === undefined || reconciler.hasOpenProblems) return undefined;
-    const { exitCode, output } = await system.run("sh", ["-c", LIST_UNMONITORED]);
+    const { exitCode, output } = await system.run("sh", ["-c", LIST_UNMONITORED], IP_BATCH);
     if (exitCode !== 0) return undefined;
     const settings = await Promise.all(
       resources.settings().map((path) => system.readSetting(path)),

@@ -89,9 +89,9 @@ export class Kernel {
     return [...tables.flat(), ...links, ...found.flat()];
   }
 
-  /** Reads the WireGuard device and its peers. A host without the table for IPv6 has none. */
-  async readWireGuard(): Promise<readonly Resource[]> {
-    return this.hasIpv6Table ? this.#wireGuard.read() : [];
+  /** Reads what only WireGuard knows of its device. A host without the table for IPv6 has none. */
+  async readWireGuard(): Promise<unknown> {
+    return this.hasIpv6Table ? this.#wireGuard.readSettings() : undefined;
   }
 
   /** Reads the resources in the table of an earlier process. Empty if there is none. */

@@ -1,6 +1,6 @@
 import { createPrivateKey, createPublicKey, randomBytes } from "node:crypto";
 import type { HostConfig } from "../core/config.ts";
-import { isKey, tunnelAddress, wireGuardPrefix } from "../core/encryption.ts";
+import { isKey, tunnelAddress, wireGuardName, wireGuardPrefix } from "../core/encryption.ts";
 import type { ResourceChange } from "../core/resource-set.ts";
 import type { OfKind, Resource } from "../core/resource.ts";
 import { WIREGUARD_KEEPALIVE_SECONDS, WIREGUARD_PEERS_AT_ONCE_MAX } from "../limits.ts";
@@ -66,15 +66,20 @@ export class WireGuard {
   async read(): Promise<Resource[]> {
     const resources: Resource[] = [];
     for (const name of await listDevices(this.#system, this.#config.devicePrefix)) {
-      const { output } = await this.#system.run("wg", ["show", name, "dump"]);
-      const [own = [], ...peers] = output
-        .split("\n")
-        .filter((line) => line !== "")
-        .map((line) => line.split("\t"));
+      const [own = [], ...peers] = await this.#dump(name);
       resources.push(await this.#readDevice(name, own));
       resources.push(...peers.map((fields) => this.#readPeer(name, fields)));
     }
     return resources;
+  }
+
+  /** The key, port and peers of this host's device. Unlike `read`, it starts only one program. */
+  async readSettings(): Promise<unknown> {
+    const { publicKey } = this.#config;
+    if (publicKey === undefined) return undefined;
+    const name = wireGuardName(this.#config, publicKey);
+    const [[, ...own] = [], ...peers] = await this.#dump(name);
+    return [own, peers.map((fields) => this.#readPeer(name, fields))];
   }
 
   /** Creates or repairs the device, and adds, changes and removes peers. Returns the errors. */
@@ -98,6 +103,15 @@ export class WireGuard {
       this.#endpoints.clear();
       return [`WireGuard: ${error instanceof Error ? error.message : String(error)}`];
     }
+  }
+
+  /** The fields of the device, and then those of each peer. Empty if there is no such device. */
+  async #dump(name: string): Promise<string[][]> {
+    const { output } = await this.#system.run("wg", ["show", name, "dump"]);
+    return output
+      .split("\n")
+      .filter((line) => line !== "")
+      .map((line) => line.split("\t"));
   }
 
   async #readDevice(name: string, [, publicKey, port]: readonly string[]): Promise<Device> {

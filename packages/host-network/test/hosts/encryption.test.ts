@@ -154,6 +154,30 @@ describe("a plain network 1 and an encrypted network 2", { tags }, () => {
     expect(await askEncrypted()).toEqual(["server to 10.20.2.11"]);
   });
 
+  test("an idle host starts two programs a minute, and restores its peer and its port", async () => {
+    const passMinute = async (): Promise<unknown> => {
+      await lab.agents[1]!.call("takePrograms");
+      await lab.agents[1]!.call("compare");
+      return lab.agents[1]!.call("takePrograms");
+    };
+    const device = await deviceOf(1);
+    await lab.agents[1]!.call("allowSkips");
+    for (const { shown, damage } of [
+      { shown: "peers", damage: ["peer", keys[2]!, "remove"] },
+      { shown: "listen-port", damage: ["listen-port", "4799"] },
+    ]) {
+      await expect.poll(passMinute, { timeout: 60_000 }).toEqual(["sh", "wg"]);
+      const before = await run(1, "wg", "show", device, shown);
+      await run(1, "wg", "set", device, ...damage);
+      await passMinute();
+      expect(await run(1, "wg", "show", device, shown)).toBe(before);
+    }
+    // The next process compares every time again.
+    await lab.agents[1]!.kill();
+    await lab.startAgent(1);
+    await lab.agents[1]!.call("replaceAll", stateOf(1));
+  });
+
   test("a plain network becomes encrypted host by host, and works at each step", async () => {
     const enter = async (host: number, encryptionStage?: EncryptionStage): Promise<void> => {
       const other = { ...lab.otherHosts(host, [1])[0]!, hostKey: keys[3 - host]! };
