@@ -9,7 +9,7 @@ import { requireSize } from "../internal/size-checks.ts";
 import type { BindOptions, DatagramSocket } from "../transport.ts";
 import { DATAGRAM_QUEUE_BYTES_MAX } from "./limits.ts";
 import { mapError } from "./map-error.ts";
-import { lookupMapped, unmapHost } from "./mapped-address.ts";
+import { lookupMapped, lookupV4, unmapHost } from "./mapped-address.ts";
 import type { NodeSettings } from "./options.ts";
 
 /** Dependencies of a datagram socket. */
@@ -33,7 +33,7 @@ export async function bindNode(host: DatagramHost, options: BindOptions): Promis
   const recvBufferSize = RECEIVE_BUFFER_BYTES;
   const socket = address.host.includes(":")
     ? createSocket({ type: "udp6", recvBufferSize, lookup: lookupMapped })
-    : createSocket({ type: "udp4", recvBufferSize });
+    : createSocket({ type: "udp4", recvBufferSize, lookup: lookupV4 });
   const listening = once(socket, "listening");
   socket.bind({ address: address.host, port: address.port, exclusive: true });
   try {
