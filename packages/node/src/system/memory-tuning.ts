@@ -59,6 +59,8 @@ export async function fitProcessToMemory(memoryBytes?: number): Promise<void> {
   // V8 counts dead buffers as used until its background thread frees them. Copying an image would
   // cause a full GC per 32 MB.
   v8.setFlagsFromString("--no-concurrent-array-buffer-sweeping");
+  // V8 follows each full GC of a quiet process with two more, of which the second frees nothing.
+  v8.setFlagsFromString("--memory-reducer-gc-count=1");
   v8.setFlagsFromString(`${COMPACT_HEAP} ${LATE_COMPILERS}`);
   if (memoryBytes > SMALL_MACHINE_BYTES) adaptHeapToLoad(v8);
   else v8.setFlagsFromString("--no-sparkplug");
