@@ -10,6 +10,7 @@ import type { Subject } from "./subject.ts";
 const ONE = { rounds: 3, isConstant: true };
 /** A constant step repeats its call this often, to rise above the noise. */
 const CALLS = 200;
+const LISTS = 20;
 const BATCH = 100;
 
 export const store: Subject = {
@@ -44,9 +45,9 @@ export const store: Subject = {
       ...(await notes.read()).listBy("note", "team", `t${at}`),
     ];
     await meter.measure("read and listBy", repeat(listTeam), ONE);
-    const list = async () => ({
-      bytes: JSON.stringify([...(await notes.read()).list("note")]).length,
-    });
+    const list = async (): Promise<void> => {
+      for (let call = 0; call < LISTS; call++) Array.from((await notes.read()).list("note"));
+    };
     await meter.measure("list", list, { rounds: 3 });
   },
 };
