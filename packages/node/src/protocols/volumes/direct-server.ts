@@ -89,7 +89,7 @@ export class DirectCopyServer {
           this.#offers.delete(ticket);
           onAbort(offer.ended, () => connection.destroy());
           const { copies } = await open(signal);
-          return { redeem: () => copies.changes(offer.request.copy) };
+          return { redeem: () => copies.changes({ ...offer.request.copy, acceptsZstd: true }) };
         },
       },
     );
