@@ -5,7 +5,7 @@ import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
 import { HASH_BYTES, type KnownHashes, readStepHashes } from "./blocks.ts";
 import { COPY_BLOCK_BYTES, COPY_STEP_BYTES } from "./limits.ts";
-import { COPY_THREAD_FILE } from "./thread.ts";
+import { COPY_THREAD_FILE } from "./thread-file.ts";
 
 /** More threads would only wait for the memory. */
 const HASH_THREADS_MAX = 4;

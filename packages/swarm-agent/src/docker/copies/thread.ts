@@ -26,13 +26,8 @@ import { COPY_HEAP_MB_MAX, COPY_STEP_BYTES } from "./limits.ts";
 import type { RequestTime, SourceContainers, CopySource, Watched } from "./sender.ts";
 import type { ReceiveResult } from "./copy-store.ts";
 import type { ReceiveOptions } from "./incoming.ts";
+import { COPY_THREAD_FILE } from "./thread-file.ts";
 import type { UnpackedVolume } from "./unpack.ts";
-
-/** The worker thread's entry point. A bundled build must ship it beside its other files. */
-export const COPY_THREAD_FILE: URL = new URL(
-  `copy-thread.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`,
-  import.meta.url,
-);
 
 /**
  * A thread waits this long for another job. Starting one costs more than a copy without changes.
