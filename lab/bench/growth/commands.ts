@@ -186,11 +186,8 @@ async function measureCommands(
   );
   await measureDashboard(site, meter, WEB);
   const key = `--key-file ${join(site.folder, "key")}`;
-  await change(
-    "backup",
-    (round) => `backup ${join(site.folder, `backup${round}`)} ${key}`,
-    about("swarm", 2),
-  );
+  const backUp = (round: number) => site.run(`backup ${join(site.folder, `b${round}`)} ${key}`);
+  await meter.measure("backup", backUp, about("swarm", 3));
   await change("node drain", () => "node update --availability drain host-2");
   // Its bytes are left out, because it polls in real time.
   const remove = () => site.change("stack rm --yes shop").then(() => undefined);
