@@ -16,7 +16,9 @@ const modules: Input = {
   unit: "packages",
   size: 60,
   write(folder, size) {
-    const all = readdirSync(PACKAGES).filter((name) => name.includes("@"));
+    // Ten copies of Node itself would exceed the size limit of a bundle.
+    const isLibrary = (name: string): boolean => name.includes("@") && !name.startsWith("node-");
+    const all = readdirSync(PACKAGES).filter(isLibrary);
     const sample = all.sort().filter((_, at) => at % Math.floor(all.length / modules.size) === 0);
     for (let at = 0; at < size; at++) {
       const name = sample[at % modules.size]!;
