@@ -206,8 +206,12 @@ export class CopyStore {
     if (pathExistsSync(this.#path("complete/manifest"))) {
       const summary = await readSummary(this.#path("complete/manifest"));
       if (summary === undefined) throw new Error("the list of its files is incomplete");
-      await this.#applyContents(summary);
-      await this.#applyManifest(summary);
+      if (summary.sameAs === undefined) {
+        await this.#applyContents(summary);
+        await this.#applyIndex(summary);
+      }
+      renameSync(this.#path("complete/manifest"), this.#path("manifest"));
+      await syncEntries(this.folder);
     }
     this.#remove("complete");
   }
@@ -247,8 +251,8 @@ export class CopyStore {
     return [...unused];
   }
 
-  /** Installs the new manifest, once all data files are durable. */
-  async #applyManifest({ id }: CopySummary): Promise<void> {
+  /** Updates the index, and makes all durable that the new manifest describes. */
+  async #applyIndex({ id }: CopySummary): Promise<void> {
     const manifest = this.#path("complete/manifest");
     await StoreIndex.apply(this.folder, manifest, this.#progress).catch(async (error: unknown) => {
       if (!(error instanceof DamagedDatabaseError)) throw error;
@@ -259,8 +263,6 @@ export class CopyStore {
     // changed manually.
     utimesSync(manifest, new Date(), new Date(Date.now() + 1));
     flushFileSystem(this.folder);
-    renameSync(manifest, this.#path("manifest"));
-    await syncEntries(this.folder);
   }
 
   /**

@@ -7,7 +7,7 @@ import { ignoreCodes } from "../../system/files.ts";
 import { type WriteRecord, writeInto } from "./file-writer.ts";
 import { HeldCopy } from "./held-copy.ts";
 import { COPY_BLOCK_BYTES } from "./limits.ts";
-import type { Manifest, CopySummary } from "./manifest.ts";
+import { COMPLETE, type Manifest, type CopySummary } from "./manifest.ts";
 import { ManifestUpdate, type UpdatedManifest } from "./manifest-update.ts";
 import { DeltaChain } from "./points/delta-chain.ts";
 import { writeDelta } from "./points/delta.ts";
@@ -144,7 +144,7 @@ export class IncomingCopy implements Disposable {
     if (keepMs === undefined || stored === undefined) return state;
     // Absent in data from before 0.12.0; see the fixture `volumes-8d65ee9.tgz`.
     const { atMs = statSync(join(this.#store.folder, "manifest")).mtimeMs } = stored.summary;
-    const summary = { ...stored.summary, atMs, isPartial: undefined };
+    const summary = { ...stored.summary, atMs, ...COMPLETE };
     if (base !== undefined) return { ...state, last: { summary } };
     const manifest = await this.#store.manifest(summary.id).catch(ignoreDamaged);
     return { ...state, last: manifest && { summary, manifest } };

@@ -1,7 +1,7 @@
 import { COPY_ENTRIES_MAX } from "./limits.ts";
 import { type CopySummary, Manifest, type ManifestChange } from "./manifest.ts";
 import type { CopyHeader, CopyRecord } from "./records.ts";
-import type { StoreIndex } from "./store-index.ts";
+import { indexIdOf, type StoreIndex } from "./store-index.ts";
 
 /** The copy that an incremental copy changes. */
 export interface BaseCopy {
@@ -65,6 +65,7 @@ export class ManifestUpdate {
       bytes: totals.bytes + (rest?.bytes ?? 0),
       changedAtMs,
       ...(isPartial && { isPartial }),
+      ...(isPartial && this.#changes.size === 0 && { sameAs: indexIdOf(base.summary) }),
     };
     if (summary.files > COPY_ENTRIES_MAX) throw new Error("the copy has too many files");
     const records = isPartial ? this.#partialRecords(earlier, later) : later.records();

@@ -19,7 +19,15 @@ export interface CopySummary extends CopyHeader, Pick<VolumePoint, "name" | "ori
   readonly changedAtMs?: Readonly<Record<string, number>> | undefined;
   /** Whether the manifest has only the changes since the copy `base`; see `StoreIndex`. */
   readonly isPartial?: boolean | undefined;
+  /** Set if nothing has changed since the copy with this id, so that its index still applies. */
+  readonly sameAs?: string | undefined;
 }
+
+/** The fields of a summary that only a partial manifest has, as a complete one has them. */
+export const COMPLETE: Pick<CopySummary, "isPartial" | "sameAs"> = {
+  isPartial: undefined,
+  sameAs: undefined,
+};
 
 /** The size and the digest of a data file. */
 export type FileRecord = Extract<CopyRecord, { type: "file" }>;
@@ -103,7 +111,7 @@ export class Manifest {
 
   /** All records of a complete manifest. */
   *withSummary(summary: CopySummary): Generator<object> {
-    yield { ...summary, isPartial: undefined };
+    yield { ...summary, ...COMPLETE };
     yield* this.records();
   }
 }

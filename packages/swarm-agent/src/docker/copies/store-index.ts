@@ -56,10 +56,12 @@ export class StoreIndex implements Disposable {
     const summary = await readSummary(path);
     if (summary === undefined) throw new DamagedDatabaseError("the list of its files is missing");
     const isPartial = summary.isPartial === true;
+    const base = isPartial ? await readSummary(join(folder, "manifest")) : undefined;
+    const baseId = base?.id === summary.base ? indexIdOf(base) : undefined;
     if (!isPartial) Database.remove(join(folder, INDEX_FILE));
     using database = new Database(join(folder, INDEX_FILE));
     database.exec(`BEGIN IMMEDIATE; ${isPartial ? "" : SCHEMA}`);
-    if (isPartial && ![summary.base, summary.id].includes(idIn(database))) throw otherCopy();
+    if (isPartial && ![baseId, summary.id].includes(idIn(database))) throw otherCopy();
     for await (const change of readManifestRecords(path, summary)) {
       write(database, change);
       progress();
@@ -68,12 +70,12 @@ export class StoreIndex implements Disposable {
     database.exec("COMMIT");
   }
 
-  static #openFor(folder: string, { id }: CopySummary): StoreIndex {
+  static #openFor(folder: string, summary: CopySummary): StoreIndex {
     if (!pathExistsSync(join(folder, INDEX_FILE))) throw otherCopy();
     using opened = new DisposableStack();
     const database = opened.use(new Database(join(folder, INDEX_FILE)));
     database.exec("BEGIN");
-    if (idIn(database) !== id) throw otherCopy();
+    if (idIn(database) !== indexIdOf(summary)) throw otherCopy();
     opened.move();
     return new StoreIndex(database);
   }
@@ -132,6 +134,11 @@ export class StoreIndex implements Disposable {
   [Symbol.dispose](): void {
     this.#database[Symbol.dispose]();
   }
+}
+
+/** The id under which the index has this copy. */
+export function indexIdOf({ id, sameAs = id }: CopySummary): string {
+  return sameAs;
 }
 
 function write(database: Database, change: ManifestChange): void {

@@ -207,6 +207,20 @@ for line in sys.stdin: pages[0] = int(line); print(flush=True)`;
     expect(await stored()).toBe(describe());
   });
 
+  test("leaves the index of the store alone while nothing changes", async () => {
+    const { store, copy, sh, describe, stored } = await openCopies();
+    sh("seq 9999 >a/one");
+    age();
+    await copy();
+    const index = readFileSync(join(store, "index"));
+    for (let count = 0; count < 2; count++) await copy({ keepMs: 60_000 });
+    expect(readFileSync(join(store, "index"))).toEqual(index);
+    expect(await stored()).toBe(describe());
+    sh("seq 9 >a/two");
+    expect((await copy()).blockBytes).toBe(18);
+    expect(await stored()).toBe(describe());
+  });
+
   test("does not begin a pause that would be too long", async () => {
     const { copy, sh } = await openCopies();
     sh("head -c 20M /dev/zero >a/db");

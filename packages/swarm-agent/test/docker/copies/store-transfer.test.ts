@@ -39,7 +39,7 @@ describe("the transfer of a store", { tags: ["root"] }, () => {
     const { transfer, moved, points, restored, inspect, states } = await openStore();
     await transfer();
     const original = (await inspect())!;
-    const summary = { ...original.summary, isPartial: undefined };
+    const summary = { ...original.summary, isPartial: undefined, sameAs: undefined };
     expect(await points(moved)).toEqual(await points());
     expect(await inspect(moved)).toEqual({ ...original, summary });
     for (const [at, { id }] of (await points()).entries()) {
