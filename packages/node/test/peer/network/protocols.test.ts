@@ -36,7 +36,7 @@ async function usable(
 }
 
 const ALL_BUT_JOIN =
-  "raft raft-snapshot manager session renew attach blobs blob-tracker shared-blobs gossip holder logs log-search task-access one-off port-forward volumes volume-files volume-copies volume-points volume-leases lease-renewal data usage doctor paths";
+  "raft raft-snapshot manager session renew attach blobs blob-tracker shared-blobs gossip holder logs log-search task-access one-off port-forward volumes volume-files volume-copies volume-offers volume-changes volume-points volume-leases lease-renewal data usage doctor paths";
 const expired = { nowMs: Date.now() - 365 * DAY_MS };
 const demoted = credentialsOf("manager");
 const trust = { ...TRUST, revoked: [{ ...readCertificate(demoted.chain), untilMs: 0 }] };
@@ -52,14 +52,14 @@ describe.each([
   [
     "a worker",
     credentialsOf("worker"),
-    "session renew attach blobs blob-tracker shared-blobs gossip holder lease-renewal paths",
-    "shared-blobs gossip holder logs log-search task-access one-off port-forward volumes volume-files volume-copies volume-points volume-leases lease-renewal data usage doctor paths",
+    "session renew attach blobs blob-tracker shared-blobs gossip holder volume-changes lease-renewal paths",
+    "shared-blobs gossip holder logs log-search task-access one-off port-forward volumes volume-files volume-copies volume-offers volume-changes volume-points volume-leases lease-renewal data usage doctor paths",
   ],
   [
     "a demoted manager",
     demoted,
-    "session renew attach blobs blob-tracker shared-blobs gossip holder lease-renewal paths",
-    "shared-blobs gossip holder logs log-search task-access one-off port-forward volumes volume-files volume-copies volume-points volume-leases lease-renewal data usage doctor paths",
+    "session renew attach blobs blob-tracker shared-blobs gossip holder volume-changes lease-renewal paths",
+    "shared-blobs gossip holder logs log-search task-access one-off port-forward volumes volume-files volume-copies volume-offers volume-changes volume-points volume-leases lease-renewal data usage doctor paths",
   ],
   ["an expired manager", credentialsOf("manager", expired), "session renew", ""],
   ["a manager of a retired root", credentialsOf("manager", {}, RETIRED_ROOT), "session renew", ""],

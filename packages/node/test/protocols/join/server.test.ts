@@ -100,7 +100,7 @@ describe("a join with a token of the old form", () => {
   it("adds a worker, which gets the key of all members but not the secret of managers", async () => {
     const { say, hear, asked, near, served } = await setup("worker");
     await say(JOIN);
-    expect(await hear()).toEqual({ ...ACCEPTED_WORKER, nodeKey });
+    expect(await hear()).toEqual({ ...ACCEPTED_WORKER, nodeKey, peerVersion: 2 });
     await near.close();
     await served;
     expect(asked).toEqual(["register worker machine 20"]);
@@ -109,7 +109,7 @@ describe("a join with a token of the old form", () => {
   it("adds a manager to the Raft group only after it reported that it is ready", async () => {
     const { say, hear, asked, near, served } = await setup("manager");
     await say(JOIN);
-    expect(await hear()).toEqual({ ...ACCEPTED_MANAGER, nodeKey });
+    expect(await hear()).toEqual({ ...ACCEPTED_MANAGER, nodeKey, peerVersion: 2 });
     expect(asked).toEqual(["register manager machine 20"]);
     await say({ type: "ready" });
     expect(await hear()).toEqual({ type: "complete" });
