@@ -1,4 +1,4 @@
-import { closeSync, constants, copyFileSync, fstatSync, writeFileSync } from "node:fs";
+import { closeSync, constants, copyFileSync, fstatSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Progress } from "@waggle/swarm-state/internal";
 import { pathOfHandle } from "../../system/descriptors.ts";
@@ -165,6 +165,7 @@ export class ChangeScanner {
   #wouldClone(size: number): boolean {
     if (size <= COPY_STEP_BYTES) return false;
     if (this.#canClone === undefined) {
+      mkdirSync(this.#scratch, { recursive: true });
       const trial = join(this.#scratch, "trial");
       writeFileSync(trial, "x");
       this.#canClone = tryClone(trial, `${trial}-clone`);

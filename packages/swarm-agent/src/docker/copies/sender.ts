@@ -89,7 +89,6 @@ export async function* streamChanges(
       root: Buffer.from(folder).toString("latin1"),
     }));
     using watch = new ChangeWatch(watched, index.base.id, request.watch);
-    mkdirSync(scratch);
     const described = volumes.map(({ name, identity, labels }) => ({ name, identity, labels }));
     yield { type: "head", id, base: index.base.id, volumes: described };
 
@@ -223,6 +222,7 @@ function isWorthAnotherPass({ request, scanner }: SendContext, passes: number): 
  */
 async function* sendWithPause(copy: SendContext): AsyncGenerator<CopyRecord, SendResult> {
   const { request, containers, scanner, watch, scratch, progress } = copy;
+  mkdirSync(scratch, { recursive: true });
   const spool = join(scratch, "spool");
   const isLong = scanner.forecast().likelyMs > COPY_SHORT_PAUSE_MS;
   using helpers = isLong ? await HashHelpers.start() : undefined;
