@@ -72,7 +72,9 @@ async function runRestarts(swarm: CrowdedSwarm, steps: Steps, options: PartOptio
   await swarm.join(say);
   await swarm.runService(replicas, replicas);
   await steps.run("rest", () => sleep(restSeconds * 1_000));
-  await restartManagers({ swarm, steps, restSeconds, stolenPercent }, restarts);
+  for (const percent of new Set([0, stolenPercent])) {
+    await restartManagers({ swarm, steps, restSeconds, stolenPercent: percent }, restarts);
+  }
 }
 
 async function runSteps(swarm: CrowdedSwarm, steps: Steps, options: PartOptions): Promise<void> {

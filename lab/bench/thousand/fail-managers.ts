@@ -20,9 +20,10 @@ export async function killLeader(failures: Failures): Promise<void> {
 
 /** Kills the managers that run, and starts all again, `rounds` times. */
 export async function restartManagers(failures: Failures, rounds: number): Promise<void> {
-  const { swarm, steps } = failures;
+  const { swarm, steps, stolenPercent } = failures;
+  const what = `all managers restart${stolenPercent > 0 ? ` with ${stolenPercent} % less CPU` : ""}`;
   for (let round = 1; round <= rounds; round += 1) {
-    const name = rounds === 1 ? "all managers restart" : `all managers restart (${round})`;
+    const name = rounds === 1 ? what : `${what} (${round})`;
     await recover(failures, name, async () => {
       await Promise.all(swarm.managers.filter(({ node }) => node.isRunning).map(kill));
       await Promise.all(swarm.managers.map(({ node }) => node.start()));
