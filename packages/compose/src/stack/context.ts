@@ -14,6 +14,8 @@ export interface StackContext {
   readonly builders: ReadonlyMap<string, Service>;
   /** What the relative paths of the project become. */
   readonly folders: ProjectFolders;
+  /** The keys of the services that others depend on. */
+  readonly dependencies: ReadonlySet<string>;
   /** The keys of the services that others wait for until they have completed. */
   readonly jobs: ReadonlySet<string>;
   /** The keys of the services that others wait for until they are healthy. */

@@ -64,6 +64,7 @@ export async function translateProject(
     files,
     builders: buildersOf(model),
     folders,
+    dependencies: awaitedIn(model),
     jobs: awaitedIn(model, "service_completed_successfully"),
     servers: awaitedIn(model, "service_healthy"),
     links: linksOf(model),
@@ -111,11 +112,13 @@ export async function translateProject(
 }
 
 /** The keys of the services that others wait for with this condition. */
-function awaitedIn({ services }: ComposeModel, wanted: string): Set<string> {
+function awaitedIn({ services }: ComposeModel, wanted?: string): Set<string> {
   const dependencies = Object.values(services).flatMap((service) =>
     Object.entries(service.depends_on ?? {}),
   );
   return new Set(
-    dependencies.filter(([, { condition }]) => condition === wanted).map(([key]) => key),
+    dependencies
+      .filter(([, { condition }]) => wanted === undefined || condition === wanted)
+      .map(([key]) => key),
   );
 }

@@ -35,7 +35,7 @@ export function defaultOrderOf(
   if (chosen !== undefined) return { order: chosen, labels };
   if (declaresPorts(context, routeLabels)) return { order: "start-first", labels };
   const hasMany = (deploy?.replicas ?? scale) > 1;
-  const order = hasMany || hasDependents(context) ? "start-first" : "stop-first";
+  const order = hasMany || context.dependencies.has(context.key) ? "start-first" : "stop-first";
   const isInferred = deploy?.rollback_config?.order === undefined;
   return { order, labels: isInferred ? { "waggle.inferred-order": order } : {} };
 }
@@ -56,11 +56,5 @@ function canRunTwice(
     !Mounts.some(isShared) &&
     !Ports.some(({ PublishMode }) => PublishMode === "host") &&
     !Networks.some(({ Target }) => Target === "host")
-  );
-}
-
-function hasDependents({ project: { model }, key }: ServiceContext): boolean {
-  return Object.values(model.services).some(({ depends_on = {} }) =>
-    Object.hasOwn(depends_on, key),
   );
 }
