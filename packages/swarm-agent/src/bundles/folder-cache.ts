@@ -1,4 +1,4 @@
-import { mkdir, readdir, rename, rm, stat, utimes, writeFile } from "node:fs/promises";
+import { mkdir, readdir, rename, stat, utimes, writeFile } from "node:fs/promises";
 import { uptime } from "node:os";
 import { join } from "node:path";
 import { orAborted } from "@waggle/swarm-state/internal";
@@ -6,6 +6,7 @@ import type { AgentClock } from "../clock.ts";
 import { BUNDLE_KEPT_MS } from "../limits.ts";
 import { ignoreMissing, isAccessible } from "../system/files.ts";
 import { syncAllFileSystems, syncFileSystem } from "../system/sync.ts";
+import { removeTree } from "../system/remove-tree.ts";
 
 /**
  * Delay before a new bundle is synced to disk. A power failure before that means fetching it again.
@@ -61,7 +62,7 @@ export class FolderCache {
           await rename(draft, folder);
           this.#syncSoon(folder);
         } finally {
-          await rm(draft, { recursive: true, force: true });
+          await removeTree(draft);
         }
       }
       await this.touch(digest);
@@ -141,7 +142,7 @@ async function isIntact(folder: string): Promise<boolean> {
  * Deletes a folder. It is renamed first, so that a crash leaves no partial folder under its name.
  */
 async function remove(folder: string, draft: string): Promise<void> {
-  await rm(draft, { recursive: true, force: true });
+  await removeTree(draft);
   await rename(folder, draft).catch(ignoreMissing);
-  await rm(draft, { recursive: true, force: true });
+  await removeTree(draft);
 }

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { chmod, chown, rm } from "node:fs/promises";
+import { chmod, chown } from "node:fs/promises";
 import { join } from "node:path";
 import type { Mount, Task } from "@waggle/swarm-state";
 import type { BundleStore } from "../bundles/bundle-store.ts";
@@ -9,6 +9,7 @@ import type { StepOptions } from "../executor.ts";
 import { isOwnFolder } from "../files/memory-folder.ts";
 import { isAccessible } from "../system/files.ts";
 import { isRoot } from "../system/processes.ts";
+import { removeTree } from "../system/remove-tree.ts";
 import type { OwnUser } from "./own-users.ts";
 import type { TaskFiles } from "./task-files.ts";
 
@@ -84,7 +85,7 @@ export function holdBundles(
 /** Deletes the task's copy of its bundle. Idempotent. */
 export async function removeBundleCopy(files: TaskFiles): Promise<void> {
   if (await isOwnFolder(bundleCopyPath(files))) {
-    await rm(bundleCopyPath(files), { recursive: true, force: true });
+    await removeTree(bundleCopyPath(files));
   }
 }
 

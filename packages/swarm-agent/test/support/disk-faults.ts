@@ -18,6 +18,8 @@ const VERBS = {
   rename: "rename",
 };
 
+const PROGRAM_VERBS: Record<string, string> = { sync: "syncfs", rm: "remove" };
+
 /** A disk whose syncs are only recorded, which keeps tests fast. */
 export class FaultyDisk {
   /**
@@ -97,7 +99,7 @@ export class FaultyDisk {
         // Without arguments, sync writes all file systems.
         const path =
           words.length === 0 ? this.#root : words.find((word) => word.startsWith(this.#root));
-        const error = this.#record(program === "sync" ? "syncfs" : String(program), [path]);
+        const error = this.#record(PROGRAM_VERBS[String(program)] ?? String(program), [path]);
         if (error !== undefined) return real("false", [], ...rest);
         if (program !== "sync") return real(program, args, ...rest);
         setImmediate(rest.at(-1) as Call, null, "", "");

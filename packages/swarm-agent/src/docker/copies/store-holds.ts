@@ -10,6 +10,7 @@ import type {
 import { type Progress, storeIdOf } from "@waggle/swarm-state/internal";
 import { textAt } from "../../base/json.ts";
 import { logFailure } from "../../base/log-failure.ts";
+import { removeTree } from "../../system/remove-tree.ts";
 import type { DockerDependencies } from "../dependencies.ts";
 import { listVolumes } from "../engine/volumes.ts";
 import { HELD_STAGES_LABEL } from "../labels.ts";
@@ -139,7 +140,7 @@ export class StoreHolds {
 
   async #removeCopy({ folder, manifestPath }: HoldFolder): Promise<void> {
     await rm(manifestPath, { force: true })
-      .then(() => rm(folder, { recursive: true, force: true }))
+      .then(() => removeTree(folder))
       .catch(logFailure(this.#deps.logger, "delete what an export has kept of a standby copy"));
   }
 }

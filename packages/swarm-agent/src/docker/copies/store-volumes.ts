@@ -1,8 +1,7 @@
 import { join } from "node:path";
 import { storeVolumeName } from "@waggle/swarm-state/internal";
-import { DISK_PROGRAM_TIMEOUT_MS } from "../../limits.ts";
 import { protectStore } from "../../migrations/prunable-store.ts";
-import { runProgram } from "../../system/run-program.ts";
+import { removeTree } from "../../system/remove-tree.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { createVolume, type EngineVolume, inspectVolume } from "../engine/volumes.ts";
 import { HELD_STAGES_LABEL, STORE_LABEL, STORED_VOLUMES_LABEL } from "../labels.ts";
@@ -63,9 +62,7 @@ export class StoreVolumes {
     const folder = await this.find(storeId);
     if (folder === undefined) return;
     // The Engine needs free disk space to delete a volume, and is slow to respond for a large one.
-    await runProgram("rm", ["-rf", folder, `${folder}-arriving`], {
-      timeoutMs: DISK_PROGRAM_TIMEOUT_MS,
-    });
+    for (const path of [folder, `${folder}-arriving`]) await removeTree(path);
     await removeVolume(this.#engine, storeVolumeName(storeId));
   }
 

@@ -1,4 +1,4 @@
-import { chmod, mkdir, rm, stat } from "node:fs/promises";
+import { chmod, mkdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { VolumeDeparture, VolumeFiles, VolumeStageOptions } from "@waggle/swarm-state";
@@ -6,6 +6,7 @@ import { stagingVolumeName } from "@waggle/swarm-state/internal";
 import { logFailure } from "../../base/log-failure.ts";
 import type { AgentLogger } from "../../events.ts";
 import { syncFileSystem } from "../../system/sync.ts";
+import { removeTree } from "../../system/remove-tree.ts";
 import type { EngineClient } from "../engine/client.ts";
 import {
   createVolume,
@@ -122,7 +123,7 @@ export class FolderVolumes {
   async remove(stage: StagingVolume): Promise<void> {
     if (isHalfSwapped(stage)) await finishSwap(this.#engine, stage);
     // The Engine needs free disk space to delete a volume.
-    await rm(join(stage.mountpoint, stage.state), { recursive: true, force: true });
+    await removeTree(join(stage.mountpoint, stage.state));
     await removeVolume(this.#engine, stage.name);
   }
 
