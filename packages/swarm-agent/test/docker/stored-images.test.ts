@@ -1,5 +1,8 @@
 import { once } from "node:events";
-import { PassThrough, Readable } from "node:stream";
+import { get, type IncomingMessage } from "node:http";
+import { addAbortSignal, PassThrough, Readable } from "node:stream";
+import { finished } from "node:stream/promises";
+import { setImmediate } from "node:timers/promises";
 import { IMAGE_MARKER_REPOSITORIES } from "@waggle/swarm-state/internal";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { EngineClient } from "../../src/docker/engine/client.ts";
@@ -12,11 +15,13 @@ import { createManualClock } from "../support/clock.ts";
 import { never } from "../support/processes.ts";
 
 const [IMAGE, LAYER, OTHER] = ["a", "b", "c"].map((digit) => `sha256:${digit.repeat(64)}`);
+const MANIFEST = JSON.stringify({ config: {}, layers: [{ digest: LAYER, size: 5 }] });
+
+type GetLayer = () => Promise<IncomingMessage>;
 
 test("the registry serves one image, only for reading, and only with its password", async () => {
-  const manifest = JSON.stringify({ config: {}, layers: [{ digest: LAYER, size: 5 }] });
   const openBlob = (_artifact: string, digest: string) =>
-    Promise.resolve(Readable.from([Buffer.from(digest === IMAGE ? manifest : "layer")]));
+    Promise.resolve(Readable.from([Buffer.from(digest === IMAGE ? MANIFEST : "layer")]));
   const registry = await openLoopbackRegistry({ openBlob }, IMAGE!, never);
   onTestFinished(() => registry.close());
   const login = Buffer.from(registry.registryAuth, "base64url").toString();
@@ -26,37 +31,34 @@ test("the registry serves one image, only for reading, and only with its passwor
     const response = await fetch(`http://${registry.host}/v2/web/${path}`, { method, headers });
     return `${response.status} ${await response.text()}`.trim();
   };
-  expect(await ask(`manifests/${IMAGE}`)).toBe(`200 ${manifest}`);
+  expect(await ask(`manifests/${IMAGE}`)).toBe(`200 ${MANIFEST}`);
   expect(await ask(`blobs/${LAYER}`)).toBe("200 layer");
   expect(await ask(`blobs/${LAYER}`, { secret: "wrong" })).toBe("401");
   expect(await ask(`blobs/${OTHER}`)).toBe("404");
   expect(await ask(`blobs/${LAYER}`, { method: "PUT" })).toBe("405");
 });
 
-test("a pull whose layer waits behind other downloads has a response, and does not time out", async () => {
+/** Starts a pull. `engine` plays the Engine, and may ask the registry for the layer. */
+function startPull(layer: PassThrough, engine: (get: GetLayer, signal: AbortSignal) => unknown) {
   const clock = createManualClock();
-  const manifest = JSON.stringify({ config: {}, layers: [{ digest: LAYER, size: 5 }] });
   const listeners = new Set<() => void>();
   const artifacts: ArtifactSource = {
-    openBlob: (_artifact, digest) =>
+    openBlob: (_artifact, digest, signal) =>
       Promise.resolve(
-        digest === IMAGE ? Readable.from([Buffer.from(manifest)]) : new PassThrough(),
+        digest === IMAGE ? Readable.from([Buffer.from(MANIFEST)]) : addAbortSignal(signal, layer),
       ),
     watchProgress: (listener) => {
       listeners.add(listener);
       return () => void listeners.delete(listener);
     },
   };
-  const status = Promise.withResolvers<number>();
   type Pull = Record<"query" | "headers", Record<string, string>> & { signal: AbortSignal };
-  const stream = async (_method: string, _path: string, { query, headers, signal }: Pull) => {
+  const stream = (_method: string, _path: string, { query, headers, signal }: Pull) => {
     const login = Buffer.from(headers["x-registry-auth"]!, "base64url").toString();
     const { username, password } = JSON.parse(login) as Record<string, string>;
-    const authorization = `Basic ${btoa(`${username}:${password}`)}`;
     const url = `http://${query["fromImage"]!.replace("/", "/v2/")}/blobs/${LAYER}`;
-    status.resolve((await fetch(url, { headers: { authorization } })).status);
-    await once(signal, "abort");
-    throw new Error("aborted");
+    const ask = () => get(url, { auth: `${username}:${password}` });
+    return engine(async () => (await once(ask(), "response"))[0] as IncomingMessage, signal);
   };
   const images = new StoredImages({
     engine: { stream } as unknown as EngineClient,
@@ -66,6 +68,17 @@ test("a pull whose layer waits behind other downloads has a response, and does n
   const report = vi.fn();
   const name = parseImageName(`waggle.invalid/web@${IMAGE}`)!;
   const failure = images.pull({ name, signal: never, report }).catch(String);
+  return { clock, listeners, report, failure };
+}
+
+test("a pull whose layer waits behind other downloads has a response, and does not time out", async () => {
+  const status = Promise.withResolvers<number | undefined>();
+  const pull = startPull(new PassThrough(), async (getLayer, signal) => {
+    status.resolve((await getLayer()).statusCode);
+    await once(signal, "abort");
+    throw new Error("aborted");
+  });
+  const { clock, listeners, report, failure } = pull;
   expect(await status.promise).toBe(200);
   for (let count = 0; count < 4; count++) {
     await clock.advance(PULL_SILENCE_MS / 2);
@@ -75,6 +88,27 @@ test("a pull whose layer waits behind other downloads has a response, and does n
   await clock.advance(PULL_SILENCE_MS);
   expect(await failure).toContain("sent nothing for 5 minutes");
   expect(listeners.size).toBe(0);
+});
+
+test("a pull has the Engine's error if the Engine gives up a layer", async () => {
+  const layer = new PassThrough();
+  const { failure } = startPull(layer, async (getLayer) => {
+    (await getLayer()).destroy();
+    await new Promise((resolve) => layer.once("close", resolve));
+    await setImmediate();
+    throw new Error("no space left on device");
+  });
+  expect(await failure).toBe("Error: no space left on device");
+});
+
+test("a pull has the managers' error if they give up a layer", async () => {
+  const layer = new PassThrough();
+  const { failure } = startPull(layer, async (getLayer) => {
+    const response = await getLayer();
+    layer.destroy(new Error("no manager has the blob"));
+    await finished(response.resume());
+  });
+  expect(await failure).toMatch(/cannot get the image from the managers: no manager has the blob/);
 });
 
 test("a stored image is removed when no container has used it for a day", async () => {

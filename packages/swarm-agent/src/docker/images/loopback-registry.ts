@@ -81,7 +81,9 @@ export async function openLoopbackRegistry(
   const server = createServer((request, response) => {
     response.setHeader("docker-distribution-api-version", "registry/2.0");
     handleRequest(request, response).catch((error: unknown) => {
-      failure ??= error;
+      // An Engine that has hung up, as it does on a full disk, reports its own reason.
+      const hasEngineLeft = response.destroyed && !response.errored;
+      if (!hasEngineLeft) failure ??= error;
       response.destroy();
     });
   });
