@@ -50,7 +50,7 @@ describe(
 
     test("has a copy while it runs if the node cannot mount", async () => {
       const programs = await testFolder();
-      for (const name of ["setpriv", "getent"]) {
+      for (const name of ["setpriv", "getent", "rm"]) {
         await symlink(await resolveCommand(name, "/", NODE_PATH), join(programs, name));
       }
       vi.stubEnv("PATH", programs);
