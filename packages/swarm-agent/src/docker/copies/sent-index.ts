@@ -1,5 +1,6 @@
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { importRecordIndex } from "../../migrations/record-index.ts";
 import { pathExistsSync } from "../../system/files.ts";
 import type { DataFileState } from "./blocks.ts";
 import { Database } from "./database.ts";
@@ -76,7 +77,14 @@ export class SentIndex implements Disposable {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     const names = readdirSync(folder).filter((name) => !name.startsWith(INDEX_FILE));
     const path = join(folder, INDEX_FILE);
-    if (names.includes(base)) await SentIndex.#migrate(join(folder, base), path, base);
+    if (names.includes(base)) {
+      using index = SentIndex.#create(path);
+      await importRecordIndex(readRecords(join(folder, base)), base, index).catch(
+        (error: unknown) => {
+          if (!isDamage(error)) throw error;
+        },
+      );
+    }
     for (const name of names) rmSync(join(folder, name), { recursive: true, force: true });
     return SentIndex.#resume(path, base) ?? SentIndex.#create(path);
   }
@@ -118,29 +126,6 @@ export class SentIndex implements Disposable {
     database.exec(`BEGIN IMMEDIATE; ${SCHEMA}`);
     opened.move();
     return new SentIndex(database, EMPTY);
-  }
-
-  /** Converts an index from before 0.34.0: a file of records, named after its copy. */
-  static async #migrate(from: string, path: string, id: string): Promise<void> {
-    type Stored = SentEntry & { path: string; file?: number; data?: Buffer };
-    using index = SentIndex.#create(path);
-    const volumes: string[] = [];
-    try {
-      for await (const { path, file, data, ...entry } of readRecords<Stored>(from)) {
-        if (path === "") {
-          index.commit(id, volumes);
-          return;
-        }
-        if (!path.includes("/")) volumes.push(path);
-        index.set(path, entry);
-        if (file === undefined) continue;
-        const { inode } = readStamp(entry.stamp);
-        index.setContent({ inode, path, file, hashes: data?.toString("latin1") ?? "" });
-        index.#lastFile = Math.max(index.#lastFile, file);
-      }
-    } catch (error) {
-      if (!isDamage(error)) throw error;
-    }
   }
 
   get(path: string): SentEntry | undefined {
@@ -191,6 +176,7 @@ export class SentIndex implements Disposable {
   }
 
   setContent({ inode, file, path, hashes }: SentContent): void {
+    this.#lastFile = Math.max(this.#lastFile, file);
     this.#write("contents", inode, [file, path, Buffer.from(hashes, "latin1")]);
   }
 

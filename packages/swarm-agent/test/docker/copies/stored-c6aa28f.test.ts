@@ -1,11 +1,15 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { closeSync, readdirSync, readFileSync } from "node:fs";
+import { realpath } from "node:fs/promises";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { describe, expect, test } from "vitest";
 import { CopyStore } from "../../../src/docker/copies/copy-store.ts";
 import { DeltaChain } from "../../../src/docker/copies/points/delta-chain.ts";
 import { changesOfPoint } from "../../../src/docker/copies/points/rewind.ts";
 import { decodeWireRecords, encodeWireRecords } from "../../../src/docker/copies/records.ts";
+import { type SourceContainers, streamChanges } from "../../../src/docker/copies/sender.ts";
 import { unpackStore } from "../../../src/docker/copies/unpack.ts";
+import { describeFolder } from "../../support/copies.ts";
 import { run } from "../../support/file-kinds.ts";
 import { testFolder } from "../../support/folder.ts";
 
@@ -45,6 +49,36 @@ describe("the copy stores of c6aa28f", { tags: ["root"] }, () => {
       expect(damage).toBeUndefined();
       await store.verify(summary);
     }
+  });
+
+  test("continue from the index that their sender has", async () => {
+    const root = await realpath(await unpackEngines());
+    const [name, storeVolume] = ["shop_data", "waggle-copy-5eh04lrp40vy3zwzz6b0lulsb"];
+    const folder = join(root, "e2", name, "_data");
+    const store = await CopyStore.open(storeIn(root, storeVolume), ignoreProgress);
+    const { base } = (await store.inspect())!;
+    const identity = readFileSync(join(root, "e2", name, "waggle-identity"), "utf8");
+    const request = {
+      volumes: [{ name, folder, identity, labels: {} }],
+      workFolder: join(root, "e2", name, storeVolume),
+      watch: { queues: new Int32Array(2) },
+      base,
+      maxPauseMs: 0,
+      isThorough: false,
+    };
+    const containers = { list: () => Promise.resolve(new Map()) } as unknown as SourceContainers;
+    const records = await Array.fromAsync(
+      decodeWireRecords(encodeWireRecords(streamChanges(request, containers, ignoreProgress))),
+      (record) => ("data" in record ? { ...record, data: Buffer.from(record.data) } : record),
+    );
+    for (const fd of request.watch.queues) if (fd !== 0) closeSync(fd);
+    expect(records[0]).toMatchObject({ type: "head", base });
+    expect(readdirSync(request.workFolder)).toEqual(["index-1"]);
+
+    await store.receive(Readable.from(records), { isTemporary: false, isThorough: true });
+    const [stage] = await unpackStore(store, [{ name, moveId: "m", attempt: 1 }], ignoreProgress);
+    run(root, "sh", "-ec", 'mv "$0" restored; rm -r e3', stage!.folder);
+    expect(describeFolder(join(root, "restored"))).toBe(describeFolder(folder));
   });
 
   test.each([
