@@ -1,5 +1,6 @@
-import { closeSync, constants, fstatSync, openSync, statfsSync } from "node:fs";
+import { closeSync, constants, fstatSync, openSync, readlinkSync, statfsSync } from "node:fs";
 import { isSystemError, textOf } from "../../errors.ts";
+import { pathOfHandle } from "../../system/descriptors.ts";
 import { FAN, type FileEvent, inodeOfFile, isMarked, markFolder } from "../../system/fanotify.ts";
 import { openEventQueue, pathOfFolder, readEvents } from "../../system/fanotify.ts";
 import { canListWritableInodes, listWritableInodes } from "../../system/file-writers.ts";
@@ -9,6 +10,8 @@ import { systemCall } from "../../system/libc.ts";
 const WATCHED_FILE_SYSTEMS = [0xef53, 0x58465342, 0x9123683e];
 
 const OTHER_FILE_SYSTEM = "the files are on several file systems";
+/** Before Linux 6.6, writes through an overlay cause no event in its upper folder. */
+const OVERLAY = "a volume has the files of an overlay file system";
 
 const NAME_EVENTS = FAN.CREATE | FAN.DELETE | FAN.MOVED_FROM | FAN.MOVED_TO;
 /**
@@ -76,6 +79,8 @@ export class ChangeWatch implements Disposable {
   #suspects: Suspects;
   /** The inodes that a process may have open for writing. */
   #opened: Set<string>;
+  /** The link counts of the files with several names that this copy has looked at, by inode. */
+  readonly #linked = new Map<string, number>();
 
   /** Continues the watch in `state` if it belongs to the copy `base`, and else starts a new one. */
   constructor(volumes: readonly WatchedVolume[], base: string, state: WatchState) {
@@ -100,7 +105,9 @@ export class ChangeWatch implements Disposable {
   addFolder(fd: number): void {
     if (!this.isActive) return;
     this.#orStop(() => {
-      if (fstatSync(fd).dev !== this.#device) this.#stop(OTHER_FILE_SYSTEM);
+      const { dev, mode } = fstatSync(fd);
+      if (dev !== this.#device) this.#stop(OTHER_FILE_SYSTEM);
+      else if (isOverlayWorkFolder(fd, mode)) this.#stop(OVERLAY);
       else for (const [at, mask] of MASKS.entries()) markFolder(this.#queues[at] ?? 0, fd, mask);
     });
   }
@@ -108,6 +115,11 @@ export class ChangeWatch implements Disposable {
   /** Notes a file whose open may have preceded the watch of its folder. */
   addFile(inode: string): void {
     if (this.isActive) this.#opened.add(inode);
+  }
+
+  /** Notes a file with several names. Those outside the volumes get no events. */
+  addLinkedFile(inode: string, links: number): void {
+    if (this.isActive) this.#linked.set(inode, links);
   }
 
   /** Empties the queues. Call it often while reading files, because that causes events too. */
@@ -151,11 +163,15 @@ export class ChangeWatch implements Disposable {
     });
   }
 
-  /** Lets the copy after `copyId` continue this watch. */
-  keepFor(copyId: string, unsent: Iterable<string>): void {
+  /**
+   * Lets the copy after `copyId` continue this watch.
+   * @param countNames - How many names an inode has in the volumes.
+   */
+  keepFor(copyId: string, unsent: Iterable<string>, countNames: (inode: string) => number): void {
     this.forgetClosedFiles();
     const { trees, paths, inodes } = this.#suspects;
     for (const path of unsent) paths.add(path);
+    for (const [inode, links] of this.#linked) if (countNames(inode) < links) inodes.add(inode);
     // The main thread must not be stalled by a long list.
     if (trees.size + paths.size + inodes.size > EVENTS_AT_ONCE_MAX / 10) {
       this.#suspects = noSuspects();
@@ -235,6 +251,11 @@ export class ChangeWatch implements Disposable {
     const volume = this.#volumes.find(({ root }) => `${path}/`.startsWith(`${root}/`));
     return volume && volume.name + path.slice(volume.root.length);
   }
+}
+
+/** Linux creates such a folder for each writable overlay, on the mount of its upper folder. */
+function isOverlayWorkFolder(fd: number, mode: number): boolean {
+  return (mode & 0o777) === 0 && readlinkSync(pathOfHandle({ fd }), "latin1").endsWith("/work");
 }
 
 function noSuspects(): Suspects {

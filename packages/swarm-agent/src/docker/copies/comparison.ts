@@ -103,19 +103,19 @@ export class Comparison implements VolumeDiff {
     this.#progress();
     this.changed.delete(path);
     this.removed.delete(path);
+    const facts = stamp === undefined ? undefined : readStamp(stamp);
+    if (isLinked(facts)) this.#sources.watch.addLinkedFile(facts.inode, facts.links);
     const needsRescan = this.#mode === "all" || (this.#mode === "unsure" && sent?.isSure === false);
     if (stamp === sent?.stamp && !needsRescan) return;
     // The other names of an inode change with it, but get no event.
-    for (const each of [stamp, sent?.stamp]) {
-      const facts = each === undefined || each.startsWith("d") ? undefined : readStamp(each);
-      if (facts !== undefined && facts.links > 1) this.#suspectNamesOf(facts.inode);
+    for (const each of [facts, sent && readStamp(sent.stamp)]) {
+      if (isLinked(each)) this.#suspectNamesOf(each.inode);
     }
-    if (stamp === undefined) {
+    if (stamp === undefined || facts === undefined) {
       if (this.#isVolume(path)) throw new TaskAccessError("failed", `volume ${path} has no folder`);
       if (sent !== undefined) this.removed.add(path);
       return;
     }
-    const facts = readStamp(stamp);
     refuseHugeSparseFile(path, facts);
     if (sent === undefined && ++this.#added > COPY_ENTRIES_MAX) throw tooManyFiles();
     this.changed.set(path, stamp);
@@ -157,6 +157,11 @@ export function pathOnDisk(volumes: readonly WatchedVolume[], path: string): str
   const [first] = path.split("/", 1);
   const volume = volumes.find(({ name }) => name === first);
   return volume && volume.root + path.slice(volume.name.length);
+}
+
+/** Whether the entry has further names. */
+function isLinked(facts: EntryStat | undefined): facts is EntryStat {
+  return facts !== undefined && facts.entry.kind !== "d" && facts.links > 1;
 }
 
 /** The inode in the stamp of a folder. */

@@ -101,7 +101,7 @@ export async function* streamChanges(
       id,
       volumes.map(({ name }) => name),
     );
-    watch.keepFor(id, scanner.unsent);
+    watch.keepFor(id, scanner.unsent, (inode) => index.pathsOf(inode).length);
     yield { type: "end", isWhole, pauseMs, afterMs: atMs - startMs };
   } catch (error) {
     if (error instanceof DamagedDatabaseError) SentIndex.remove(workFolder);

@@ -12,16 +12,22 @@ const now = Date.now.bind(Date);
 const MAP = `pages = mmap.mmap(fd := os.open("a/sub/file", os.O_RDWR), 0); os.close(fd)`;
 const python = (program: string) => `python3 -c 'import mmap, os; ${program}'`;
 
-/** Volumes with a copy. All files count as old, so only their stamps show a change. */
+/**
+ * Volumes with a copy. All files count as old, so only their stamps show a change. They are so many
+ * that the watch forgets the closed ones.
+ */
 async function openWatched(fill = "") {
   const copies = await openCopies();
+  copies.sh("mkdir b/many; cd b/many; touch $(seq 600)");
   copies.sh(`mkdir a/sub b/other; seq 999 >a/sub/file; seq 99 >a/two; ln a/two b/two; ${fill}`);
   vi.spyOn(Date, "now").mockImplementation(() => now() + 5_000);
   await copies.copy();
-  const expectRightCopy = async (obstacle?: string) => {
+  const expectRightCopy = async (obstacle?: string, shown = (listing: string) => listing) => {
     await copies.copy();
     expect(copies.watch.kept?.obstacle).toBe(obstacle);
-    expect(await copies.stored()).toBe(copies.describe());
+    expect(shown(await copies.stored())).toBe(shown(copies.describe()));
+    // The comparison has opened all files, which must not help the next copy.
+    await copies.copy();
   };
   return { ...copies, expectRightCopy };
 }
@@ -61,8 +67,8 @@ describe("a watched volume", { tags: ["root", "python3", "mount"] }, () => {
     }
   });
 
-  test("has the writes of a mapping that is older than the watch, among many files", async () => {
-    const { root, restart, copy, expectRightCopy } = await openWatched("cd b; touch $(seq 600)");
+  test("has the writes of a mapping that is older than the watch", async () => {
+    const { root, restart, copy, expectRightCopy } = await openWatched();
     const write = await startMapper(root);
     restart();
     await copy();
@@ -112,6 +118,33 @@ describe("a watched volume", { tags: ["root", "python3", "mount"] }, () => {
       await expectRightCopy("the files are on several file systems");
     } finally {
       sh("umount a/inner");
+    }
+  });
+
+  test("is listed if it has the upper folder of an overlay", async () => {
+    const { sh, expectRightCopy } = await openWatched();
+    sh("mkdir lower merged a/upper a/scratch");
+    sh("mount -t overlay -o lowerdir=lower,upperdir=a/upper,workdir=a/scratch overlay merged");
+    try {
+      for (const line of [1, 2]) {
+        sh(`echo ${line} >>merged/file`);
+        await expectRightCopy("a volume has the files of an overlay file system");
+      }
+    } finally {
+      sh("umount merged");
+    }
+  });
+
+  test.each([
+    ["is older than the watch", "ln a/sub/file link", "true"],
+    ["came first", "echo 0 >link", "ln link a/late"],
+    ["has left with its folder", "ln a/sub/file b/other/link", "mv b/other out; mv out/link link"],
+  ])("has the writes through a hard link outside that %s", async (_title, before, after) => {
+    const { sh, expectRightCopy } = await openWatched(before);
+    const withoutLinkCounts = (listing: string) => listing.replaceAll(/^(\S+ \d{3}) \d /gm, "$1 ");
+    for (const script of [after, "echo 1 >>link", "echo 2 >>link"]) {
+      sh(script);
+      await expectRightCopy(undefined, withoutLinkCounts);
     }
   });
 
