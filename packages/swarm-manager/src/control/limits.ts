@@ -104,6 +104,9 @@ export const ALIASES_LENGTH_MAX = 1_024;
  */
 export const TASKS_PER_LIST_SLICE_MAX = 5_000;
 
+/** As {@link TASKS_PER_LIST_SLICE_MAX}, for services, whose tasks are counted too. */
+export const SERVICES_PER_LIST_SLICE_MAX = 2_000;
+
 /** Characters of an image reference, with its tag and digest. Longer ones are refused. */
 export const IMAGE_REFERENCE_LENGTH_MAX = 1_024;
 

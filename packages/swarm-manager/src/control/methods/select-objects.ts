@@ -16,6 +16,16 @@ export function selectObjects<K extends SelectableKind>(
   selection: ObjectSelection = {},
   more?: ListRequest<ObjectOf<K>>,
 ): readonly ObjectOf<K>[] {
+  return readList(view, kind, listRequestOf(view, kind, selection, more)).sort(byId);
+}
+
+/** What {@link selectObjects} reads. */
+export function listRequestOf<K extends SelectableKind>(
+  view: View,
+  kind: K,
+  selection: ObjectSelection,
+  more?: ListRequest<ObjectOf<K>>,
+): ListRequest<ObjectOf<K>> {
   const { idPrefixes, namePrefixes, labels = [], after, limit } = selection;
   const candidates = [
     withIdPrefix(view, kind, idPrefixes),
@@ -29,7 +39,7 @@ export function selectObjects<K extends SelectableKind>(
     hasId(object.id) && hasName(nameOf(object)) && hasLabels(object.spec.labels, labels);
   const matches = (object: ObjectOf<K>): boolean =>
     isSelected(object) && more?.matches(object) !== false;
-  return readList(view, kind, { candidates, matches, after, limit }).sort(byId);
+  return { candidates, matches, after, limit };
 }
 
 /**

@@ -41,13 +41,12 @@ import { requireCapacityForServices } from "../../rules/swarm-size.ts";
 import type { CoreReads, CoreWrites } from "../api.ts";
 import { validateFailover } from "../validate/failover.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
-import { serviceView, serviceViews } from "../service-view.ts";
+import { serviceView } from "../service-view.ts";
 import { validateService } from "../validate/service.ts";
 import { withValidTemplates } from "../validate/templates.ts";
 import { validateGracePeriod, validateStopSignal } from "../validate/values.ts";
+import { listServices } from "./list-services.ts";
 import { requireIngress } from "./network.ts";
-import { withAnyKey } from "./read-list.ts";
-import { selectObjects } from "./select-objects.ts";
 import { serviceWarnings } from "./service-warnings.ts";
 
 interface ServiceUpdate {
@@ -64,14 +63,7 @@ interface ServiceUpdate {
 export const serviceReads: ReadMethods<
   Pick<CoreReads, "listServices" | "getService" | "getServiceWarnings">
 > = {
-  listServices: (view, selection = {}) => {
-    const { modes } = selection;
-    const services = selectObjects(view, "service", selection, {
-      candidates: [withAnyKey(view, "service", "mode", modes)],
-      matches: ({ spec }) => modes?.includes(spec.mode.type) !== false,
-    });
-    return serviceViews(view, services);
-  },
+  listServices,
   getService: (view, id) => serviceView(view, requireObject(view, "service", id)),
   getServiceWarnings: (view, id) => serviceWarnings(view, requireObject(view, "service", id).spec),
 };

@@ -1,7 +1,5 @@
-import { isStoreError } from "@waggle/swarm-state";
-import type { StateFork, SwarmStore, Task, View } from "@waggle/swarm-state";
-import { oneAtATime, shownDesiredState, taskName } from "@waggle/swarm-state/internal";
-import { type Clock, yieldToEventLoop } from "../../clock.ts";
+import type { Task, View } from "@waggle/swarm-state";
+import { shownDesiredState, taskName } from "@waggle/swarm-state/internal";
 import { isInCurrentRun } from "../../planner/replicas.ts";
 import { isTaskDirty } from "../../planner/dirty-tasks.ts";
 import { isInNetwork } from "../../planner/task-networks.ts";
@@ -9,6 +7,7 @@ import { requireObject } from "../../require.ts";
 import type { CoreReads, TaskSelection } from "../api.ts";
 import { TASKS_PER_LIST_SLICE_MAX } from "../limits.ts";
 import type { ReadMethods } from "../method.ts";
+import { type Pause, readInSlices } from "./read-in-slices.ts";
 import {
   smallestCandidateSet,
   type ListRequest,
@@ -27,7 +26,7 @@ export const taskReads: ReadMethods<Pick<CoreReads, "listTasks" | "getTask">> = 
       limit === undefined &&
       smallestCandidateSet(view, "task", candidates).size > TASKS_PER_LIST_SLICE_MAX;
     if (isLong && clock !== undefined) {
-      return enqueueListRead(store, () => readInSlices(store, clock, selection));
+      return readInSlices(store, clock, (frozen, pause) => readLongList(frozen, selection, pause));
     }
     const matches = createMatcher(view, selection);
     return readList(view, "task", { candidates, matches, after, limit });
@@ -35,55 +34,17 @@ export const taskReads: ReadMethods<Pick<CoreReads, "listTasks" | "getTask">> = 
   getTask: (view, id) => requireObject(view, "task", id),
 };
 
-const listQueues = new WeakMap<SwarmStore, ReturnType<typeof oneAtATime>>();
-
-/**
- * Serializes the reads of long lists, so that they need only one fork of the state and leave the
- * others to `explain` and plans.
- */
-function enqueueListRead(store: SwarmStore, read: () => Promise<Task[]>): Promise<Task[]> {
-  const enqueue = listQueues.getOrInsertComputed(store, oneAtATime);
-  return enqueue(read);
-}
-
-/**
- * Reads a long list in time slices from a fork, which gives a consistent snapshot. If no fork is
- * free, reads it without yielding.
- */
-async function readInSlices(
-  store: SwarmStore,
-  clock: Clock,
-  selection: TaskSelection,
-): Promise<Task[]> {
-  const fork = tryFork(store, clock);
-  try {
-    const view = (fork ?? store).view();
-    const matches = createMatcher(view, selection);
-    const found: Task[] = [];
-    let count = 0;
-    for (const list of smallestCandidateSet(view, "task", candidatesOf(view, selection)).lists(
-      "",
-    )) {
-      for (const task of list) {
-        if (matches(task)) found.push(task);
-        if (fork !== undefined && ++count % TASKS_PER_LIST_SLICE_MAX === 0) {
-          await yieldToEventLoop(clock);
-        }
-      }
+async function readLongList(view: View, selection: TaskSelection, pause: Pause): Promise<Task[]> {
+  const matches = createMatcher(view, selection);
+  const found: Task[] = [];
+  let count = 0;
+  for (const list of smallestCandidateSet(view, "task", candidatesOf(view, selection)).lists("")) {
+    for (const task of list) {
+      if (matches(task)) found.push(task);
+      if (pause !== undefined && ++count % TASKS_PER_LIST_SLICE_MAX === 0) await pause();
     }
-    return found;
-  } finally {
-    fork?.close();
   }
-}
-
-function tryFork(store: SwarmStore, clock: Clock): StateFork | undefined {
-  try {
-    return store.fork({ now: () => clock.now() });
-  } catch (error) {
-    if (isStoreError(error) && error.code === "busy") return undefined;
-    throw error;
-  }
+  return found;
 }
 
 function candidatesOf(view: View, selection: TaskSelection): ListRequest<Task>["candidates"] {
